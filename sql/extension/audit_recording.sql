@@ -57,7 +57,7 @@ Errors:
 
 Example:
 SELECT community_core.stop_audit_changes('customers');
-SELECT count(*) AS engines FROM community_core.attachments('customers');
+SELECT count(*) AS features FROM community_core.attachments('customers');
 $$;
 
 COMMENT ON FUNCTION audit_history(regclass, text, regclass) IS

@@ -15,16 +15,16 @@ errors! {
         "Repeat the erasure after you have restored these seals from a backup.";
     protected(table: &str, operation: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "{operation} of {table} is not allowed",
-        "The audit engine maintains this table, which proves that the log is unchanged.";
+        "Leave this table to the extension, which uses it to prove that the log is unchanged.";
     not_a_log(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "table {table} is not an audit log",
-        "Name one that community_core.audit_logs() lists. A table that only ever gets new rows can become one by create_audit_log.";
+        "Pass a table that community_core.audit_logs() lists. create_audit_log turns an append-only table into a log.";
     table_for_log(table: &str, log_literal: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "table {table} is not an audit log",
-        "Pass {log_literal}, the log in which the table is recorded.";
+        "Pass {log_literal}, which is the table's audit log.";
     option_of_log(table: &str, name: &str, log_literal: &str, known: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "{table} has no option \"{name}\", which belongs to its audit log; its options are {known}",
-        "Pass {log_literal}, the log in which the table is recorded.";
+        "Pass {log_literal}, which is the table's audit log.";
     recorded_log(table: &str, table_literal: &str, log: &str) ERRCODE_WARNING,
         "table {table} is recorded in {log}, and is now an audit log itself, which refuses UPDATE and DELETE",
         "If you meant {log}, call community_core.drop_audit_log({table_literal}).";
@@ -60,7 +60,7 @@ errors! {
         "Name the partitioned table.";
     several_logs(schema: &str, logs: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "the tables of schema \"{schema}\" are recorded in several logs: {logs}",
-        "Choose the log for new recordings with argument \"log\".";
+        "Choose the log for newly audited tables with argument \"log\".";
     long_log_schema(schema: &str) ERRCODE_NAME_TOO_LONG,
         "the log's schema \"{schema}\" would have a name of more than 63 bytes",
         "Set community_core.side_schema to a shorter name.";
@@ -75,7 +75,7 @@ errors! {
         "Pass NULL to list the entries of every {argument}.";
     unrecorded_filter(log: &str, argument: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "audit log {log} has no column by which argument \"{argument}\" could choose entries",
-        "Leave out \"{argument}\".";
+        "Omit \"{argument}\".";
     key_without_table(log: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "argument \"key\" needs a recorded table, and {log} is a log",
         "Pass the row's table as \"target\".";
@@ -102,7 +102,7 @@ errors! {
         "List nullable columns other than the primary key and those of chain_by.";
     other_definition(table: &str, argument: &str, before: &str, given: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "audit log {table} has {argument} {before}, which cannot become {given}",
-        "Leave out {argument} to keep it, or start a new log.";
+        "Omit {argument} to keep it, or start a new log.";
     conflict(log: &str) ERRCODE_T_R_SERIALIZATION_FAILURE,
         "could not erase from audit log {log} because another transaction has added entries to erase",
         "Run the transaction again, or use READ COMMITTED.";
@@ -111,10 +111,10 @@ errors! {
         "Call community_core.create_audit_log({log}) again." quoting log;
     large_image(most: u32) ERRCODE_PROGRAM_LIMIT_EXCEEDED,
         "the recorded values of a row exceed the {most} bytes that jsonb can hold",
-        "Leave out its largest columns with the argument exclude of community_core.audit_changes.";
+        "Exclude its largest columns with the argument exclude of community_core.audit_changes.";
     altered_side_table(table: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot write to table {table}: {reason}",
-        "Undo the change of this table, which the audit engine maintains.";
+        "Undo the change of this table, which the extension maintains.";
     since_with_lanes(log: &str, chain: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "chain \"{chain}\" of audit log {log} has lanes, so one number cannot say where an export begins",
         "Call community_core.export_audit_since with a checkpoint.";
@@ -144,16 +144,16 @@ errors! {
         "Repair the log, then describe the gap with community_core.seal_audit_note.";
     cut_without_keep(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "audit log {log} has no sealed keep, so its entries stay",
-        "Set one, as in community_core.set_option({log}, 'keep', '7 years')." quoting log;
+        "Set a retention period, as in community_core.set_option({log}, 'keep', '7 years')." quoting log;
     lost_on_hold(log: &str) ERRCODE_WARNING,
         "audit log {log} lost its options with its triggers, so on_hold is now \"wait\": a legal hold defers erasures",
         "To erase during a hold, run SELECT community_core.set_option({log}, 'on_hold', 'erase')" quoting log;
     cut_on_hold(log: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "audit log {log} is on hold: {reason}",
-        "When the reason has ended, call community_core.set_option({log}, 'hold', NULL)." quoting log;
+        "To lift the legal hold, call community_core.set_option({log}, 'hold', NULL)." quoting log;
     cut_too_recent(log: &str, keep: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "audit log {log} keeps its entries for {keep}, and argument \"before\" is more recent",
-        "Pass an earlier time, or NULL for the latest that keep allows.";
+        "Pass an earlier time, or NULL for the latest that the retention period allows.";
     cut_of_fault(log: &str, fault: &str, detail: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot cut audit log {log}, because it has the fault \"{fault}\": {detail}",
         "List the faults with community_core.verify_audit({log})." quoting log;
@@ -168,10 +168,10 @@ errors! {
         "Compare the live rows with their entries by community_core.verify_recording({table})." quoting table;
     cut_past(table: &str, reason: &str) ERRCODE_WARNING,
         "entries about this row of {table} may be gone: {reason}",
-        "Read a later time with community_core.audit_table_at, and an earlier one in an export from before the cut.";
+        "Read a later time with community_core.audit_table_at, and an earlier one in an export from before the log was pruned.";
     partial_past(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "the log has only some columns of this row of {table}, and the live row cannot supply the others",
-        "Ask for a time after the last gap or cut, as a role that may read all rows of {table} and of its log.";
+        "Ask for a time after the last gap or pruning, as a role that may read all rows of {table} and of its log.";
     dropped_past(table: &str, column: &str) ERRCODE_WARNING,
         "column \"{column}\" of {table} is left out, because it was dropped or excluded later",
         "community_core.audit_row_at returns the values that entries hold.";
@@ -198,7 +198,7 @@ errors! {
         "Set it to an object such as {{\"sub\": \"7\"}}. This session gets no further warning.";
     log_of_itself(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "audit log {table} cannot record its own changes",
-        "Pass the table to record first and the log second.";
+        "Pass the table to audit first and the log second.";
     empty_checkpoint() ERRCODE_INVALID_PARAMETER_VALUE,
         "the checkpoint is empty, so nothing can be compared with it",
         "Pass the text that community_core.audit_checkpoint returned.";
@@ -210,7 +210,7 @@ errors! {
         "Run the transaction again, or use READ COMMITTED.";
     refused_change(log: &str, reason: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "cannot change audit log {log} in this way: {reason}",
-        "Add a new column instead. The change passes after community_core.drop_audit_log({log}), which ends the log." quoting log;
+        "Add a new column instead. The change is allowed after community_core.drop_audit_log({log}), which turns the log into an ordinary table." quoting log;
     unfilled_column(log: &str, column: &str, table: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "column {column} of audit log {log} would be NOT NULL without a default, and the recording of {table} does not fill it",
         "Give it a default, or call community_core.stop_audit_changes({table}) first." quoting table;
@@ -243,16 +243,16 @@ errors! {
         "Call community_core.stop_audit_changes({table}) first." quoting table;
     not_recorded(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "the changes of table {table} are not recorded",
-        "Start a recording by naming the table in community_core.audit_tables.";
+        "Audit the table by listing it in community_core.audit_tables.";
     missing_excluded(table: &str, column: &str) ERRCODE_UNDEFINED_COLUMN,
         "the recording of {table} excludes column \"{column}\", which no longer exists",
-        "Call community_core.audit_changes again with the present names in exclude.";
+        "Call community_core.audit_changes again with the current names in exclude.";
     records_not_erasable(log: &str, reason: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "records cannot be erased from audit log {log} because {reason}",
         "Use a table with a primary key, and a log with record_id whose old and new rows are listed in erasable.";
     no_history(log: &str, what: &str, column: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "audit log {log} does not record {what}",
-        "Record the table in a log with the column {column}.";
+        "Audit the table in a log with the column {column}.";
     no_key(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "table {table} has no primary key that names its rows",
         "Add a primary key.";

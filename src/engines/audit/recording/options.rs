@@ -17,7 +17,7 @@ pub const OPTIONS: [OptionDefinition; 1] = [OptionDefinition {
     name: RECORD,
     accepts: "rows or changes",
     default: Some("rows"),
-    description: "The content of a recorded table's UPDATE entries: both whole rows, or the key and the columns that changed.",
+    description: "The content of an audited table's UPDATE entries: both whole rows, or the key and the columns that changed.",
     applies: |table| !store::on(&[Recording::engine()], &[table]).is_empty(),
     parse: |text| {
         Some(text.trim().to_ascii_lowercase()).filter(|text| text == "rows" || text == "changes")

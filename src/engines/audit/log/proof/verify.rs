@@ -157,7 +157,7 @@ fn verify_log(table: Oid, scope: impl FnOnce(&Log) -> ProofScope) -> Vec<Fault> 
             if !shape.pruning.all.is_empty() && !matches!(scope, ProofScope::Ranges(_)) {
                 let seals: i64 = shape.pruning.ends.values().sum();
                 notice!(
-                    "audit log {} was cut: its {seals} oldest seals have no entries",
+                    "audit log {} was pruned: its {seals} oldest seals have no entries",
                     log.name()
                 );
             }
