@@ -64,3 +64,10 @@ UPDATE "Users" SET name = 'Doris' WHERE id = 5;
 COMMIT;
 SELECT test.equal(test.logged('Eli Dora Doris'), 'Dora Doris', 'a dropped table and a recomputed key');
 SELECT test.equal(min(detail), NULL) FROM verify_audit();
+
+-- Dropping the log does not fail the commit.
+BEGIN;
+SELECT erase_person('"Users"', '5'), erase_audit_record('"Users"', '5');
+UPDATE "Users" SET name = '';
+DROP TABLE public_audit.audit_log CASCADE;
+COMMIT;

@@ -67,12 +67,12 @@ impl ErasureTarget {
         Some(self.logged()?.timeline().former_keys.len())
     }
 
-    /// Checks that the table still exists with the same primary key. After a migration has replaced
-    /// it, key 7 may identify another person's row.
+    /// Checks that the table and its log still exist, and that the primary key is the same. After a
+    /// migration has replaced it, key 7 may identify another person's row.
     fn has_same_key(&self) -> bool {
         Table::of(self.table).is_some()
             && key_numbers(self.table) == self.key_numbers
-            && self.count_former_keys() <= self.former_keys
+            && self.count_former_keys() == self.former_keys
     }
 }
 
