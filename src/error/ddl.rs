@@ -1,4 +1,4 @@
-//! Errors of the event triggers.
+//! Errors of the event triggers, and of the locks for migrations and setup calls.
 
 errors! {
     breaks(engine: &str, problem: &str, detach_call: &str) ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST,
@@ -16,4 +16,8 @@ errors! {
     outdated_view(title: &str, view: &str, column: &str) ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST,
         "this migration breaks the {title}: view {view} still reads the former {column}",
         "Run CREATE OR REPLACE VIEW {view} with its definition again, at the end of the same transaction.";
+    tables_too_busy(table: &str) ERRCODE_LOCK_NOT_AVAILABLE,
+        "could not lock table {table} together with the other tables, because concurrent transactions keep using them in different orders",
+        "Try again at a quieter time, or set a long lock_timeout, such as '2min', to keep trying for that long. \
+         With audit_tables(), you can instead pass one table per transaction.";
 }
