@@ -179,6 +179,7 @@ Arguments:
 Errors:
 - 22004: `now` is NULL.
 - 2201W: `at_most` is negative.
+- 40001: Under REPEATABLE READ, another transaction has rewritten a table.
 
 Example:
 SELECT table_name, policy, rows, oldest FROM community_core.retention_due();
