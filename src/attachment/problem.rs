@@ -193,7 +193,7 @@ impl ProblemCollector<'_> {
         }
     }
 
-    /// Warns of the application's triggers that may fail when the feature's write fires them,
+    /// Warns of the application's functions that may fail when the feature's write calls them,
     /// because they depend on a schema that is not in the search path that `derive` returns.
     pub fn writes_under(&mut self, derive: impl FnOnce() -> TriggerPath) {
         if self.wants_warnings {
@@ -201,7 +201,7 @@ impl ProblemCollector<'_> {
             let found = if self.is_creating {
                 path.warnings()
             } else {
-                unpinned::unresolved_names(&path.triggers, &path.schemas)
+                unpinned::unresolved_names(&path.functions, &path.schemas)
             };
             for trigger in found {
                 self.add(Cause::Unpinned(trigger), ProblemLevel::Warns);
@@ -209,7 +209,7 @@ impl ProblemCollector<'_> {
         }
     }
 
-    /// Warns of the application's triggers that `write` on `table` fires, if they have no
+    /// Warns of the application's functions that `write` on `table` calls, if they have no
     /// `SET search_path` and may need a schema outside the path that [`TriggerPath::derive`]
     /// chooses for them. Deferred triggers are skipped.
     pub fn warn_of_unpinned_triggers(&mut self, table: &Table, write: TableWrite) {

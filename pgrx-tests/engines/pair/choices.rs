@@ -223,7 +223,7 @@ mod tests {
         says(3, B, A, true);
         assert_eq!(
             text(seen),
-            r#"matches INSERT pg_catalog, "Odd ' pairs", public, pg_temp"#
+            r#"matches INSERT "Odd ' pairs", public, pg_temp"#
         );
         run("DROP TRIGGER note ON matches; TRUNCATE seen;
              CREATE FUNCTION look() RETURNS date LANGUAGE plpgsql AS $$

@@ -275,7 +275,7 @@ mod tests {
         assert_eq!(likes(), "2 1 1 0");
         assert_eq!(
             text("SELECT string_agg(path, ';') FROM trap.seen"),
-            "pg_catalog, s, public, pg_temp"
+            "s, public, pg_temp"
         );
     }
 

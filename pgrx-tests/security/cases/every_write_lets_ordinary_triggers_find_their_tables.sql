@@ -19,7 +19,7 @@ BEGIN
 END $$;
 CREATE PROCEDURE expect(tables text, claim text) LANGUAGE sql AS $$
     SELECT test.equal(string_agg(DISTINCT name, ' '), tables, claim) FROM app.seen;
-    SELECT test.equal(path || ' as ' || role, 'pg_catalog, app, public, pg_temp as trigger_owner', claim) FROM app.seen;
+    SELECT test.equal(path || ' as ' || role, 'app, public, pg_temp as trigger_owner', claim) FROM app.seen;
     DELETE FROM app.seen;
 $$;
 

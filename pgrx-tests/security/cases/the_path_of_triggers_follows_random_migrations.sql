@@ -1,6 +1,7 @@
 -- modules: none
--- Random migrations change triggers, functions, schemas and roles. After each, this session and a
--- second, already connected one fire a rollup. A model that reads no catalog predicts its path.
+-- Random migrations change triggers, CHECKs, functions, schemas and roles. After each, this session
+-- and a second, already connected one fire a rollup. A model that reads no catalog predicts its
+-- path.
 \ir ../../support/race.sql
 CREATE ROLE path_owner;
 CREATE ROLE path_other;
@@ -22,7 +23,9 @@ AS $$ INSERT INTO shop.likes VALUES (1); SELECT current_setting('test.path') $$;
 
 CREATE TABLE test.schemas AS SELECT unnest(ARRAY['shop', 'Lib, 1', 'util', 'public']) COLLATE "C" AS schema;
 SELECT format($$CREATE FUNCTION %1$I.touch() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+                CREATE FUNCTION %1$I.is_valid(int) RETURNS boolean LANGUAGE sql AS 'SELECT true';
                 CREATE TYPE %1$I.mood AS ENUM ();
+                CREATE TABLE %1$I.notes ();
                 CREATE OPERATOR %1$I.=== (LEFTARG = int, RIGHTARG = int, FUNCTION = int4eq);
                 CREATE TRIGGER %1$I AFTER UPDATE ON shop.%2$s FOR EACH ROW EXECUTE FUNCTION %1$I.touch()$$,
               schema, CASE schema WHEN 'util' THEN 'posts_1' ELSE 'posts' END)
@@ -35,10 +38,13 @@ SELECT * FROM test.schemas, (VALUES
     ('needs no path', 'ALTER FUNCTION %1$I.touch SET search_path = util', 'ALTER FUNCTION %1$I.touch RESET search_path'),
     ('needs no path', 'CREATE OR REPLACE TRIGGER %1$I AFTER UPDATE OF title ON shop.%2$s FOR EACH ROW EXECUTE FUNCTION %1$I.touch()',
                       'CREATE OR REPLACE TRIGGER %1$I AFTER UPDATE OF likes ON shop.%2$s FOR EACH ROW EXECUTE FUNCTION %1$I.touch()'),
+    ('is checked', 'ALTER TABLE shop.%2$s ADD CONSTRAINT %1$I CHECK (%1$I.is_valid(id))', 'ALTER TABLE shop.%2$s DROP CONSTRAINT %1$I'),
+    ('none', 'ALTER TABLE shop.%2$s ALTER title SET DEFAULT %1$I.is_valid(1)', 'ALTER TABLE shop.%2$s ALTER title DROP DEFAULT'),
     ('none', 'ALTER FUNCTION %1$I.touch SET jit = off', 'ALTER FUNCTION %1$I.touch RESET jit'),
     ('none', 'GRANT CREATE ON SCHEMA %I TO path_owner', 'REVOKE CREATE ON SCHEMA %I FROM path_owner'),
     ('open to all', 'GRANT CREATE ON SCHEMA %I TO PUBLIC', 'REVOKE CREATE ON SCHEMA %I FROM PUBLIC'),
     ('open to other', 'ALTER FUNCTION %I.touch OWNER TO path_other', 'ALTER FUNCTION %I.touch OWNER TO path_owner'),
+    ('open to other', 'ALTER TABLE %I.notes OWNER TO path_other', 'ALTER TABLE %I.notes OWNER TO path_owner'),
     ('open to other', 'ALTER TYPE %I.mood OWNER TO path_other', 'DROP TYPE %1$I.mood; CREATE TYPE %1$I.mood AS ENUM ()'),
     ('open to other', 'ALTER OPERATOR %I.=== (int, int) OWNER TO path_other',
                       'DROP OPERATOR %1$I.=== (int, int); CREATE OPERATOR %1$I.=== (LEFTARG = int, RIGHTARG = int, FUNCTION = int4eq)')
@@ -53,18 +59,19 @@ INSERT INTO test.changes (schema, effect, make, revert) VALUES
 CREATE FUNCTION test.expected() RETURNS text LANGUAGE plpgsql AS $$
 DECLARE
     needed text[] := ARRAY(TABLE test.schemas EXCEPT SELECT schema FROM test.changes WHERE is_made AND effect = 'needs no path' ORDER BY 1);
+    checked text[] := ARRAY(SELECT schema FROM test.changes WHERE is_made AND effect = 'is checked' ORDER BY 1);
     is_trusted boolean := EXISTS (SELECT FROM test.changes WHERE is_made AND effect = 'trusts other');
-    path text[] := '{pg_catalog}';
+    path text[] := '{}';
     candidate text;
 BEGIN
-    FOREACH candidate IN ARRAY '{shop}' || needed || '{public}' LOOP
-        EXIT WHEN needed = '{}';
+    FOREACH candidate IN ARRAY '{shop}' || needed || '{public}' || checked LOOP
+        EXIT WHEN needed || checked = '{}';
         EXIT WHEN EXISTS (SELECT FROM test.changes WHERE is_made AND schema = candidate
                           AND (effect = 'open to all' OR effect = 'open to other' AND NOT is_trusted));
         CONTINUE WHEN quote_ident(candidate) = ANY (path);
         path := path || quote_ident(candidate);
     END LOOP;
-    RETURN array_to_string(path, ', ') || ', pg_temp';
+    RETURN coalesce(nullif(array_to_string(path, ', '), ''), 'pg_catalog') || ', pg_temp';
 END $$;
 
 CREATE TABLE test.paths (path text);

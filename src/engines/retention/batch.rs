@@ -13,7 +13,8 @@ use super::log_copies::{LogCopies, restrict_to_rows};
 use super::policy::{self, Policy};
 use crate::attachment::table::Table;
 use crate::error::{self, retention as errors};
-use crate::pg::catalog::{self, qualified_name, quote_ident};
+use crate::pg::catalog::unpinned::TableWrite;
+use crate::pg::catalog::{self, qualified_name, quote_ident, trigger_path};
 use crate::pg::query::{self, Record, Unpinned};
 use crate::pg::retention_write::as_retention_write;
 use crate::pg::role_switch::RoleSwitch;
@@ -63,7 +64,11 @@ impl<'a> Batch<'a> {
         let age = format!("t.{}", quote_ident(&column.name));
 
         let (action_sql, needs_update) = action_statement(table, policy);
-        let conditions = spec.condition.iter().chain(&needs_update);
+        let condition = spec
+            .condition
+            .iter()
+            .map(|sql| with_explicit_casts(sql, table));
+        let conditions = condition.chain(needs_update);
         let conditions: String = conditions.map(|sql| format!(" AND ({sql})")).collect();
         let is_due = format!("{age} < $1{conditions}");
 
@@ -113,7 +118,10 @@ impl<'a> Batch<'a> {
 
     fn lock_due_rows(&self, explain: &str, size: i32, after: Option<&str>) -> Vec<String> {
         let sql = format!("{explain}{}", self.lock_sql);
-        query::values(&sql, &[self.cutoff.into(), after.into(), size.into()])
+        let arguments = [self.cutoff.into(), after.into(), size.into()];
+        // Planning inlines the SQL functions of the table's indexes, which need a search path.
+        let lock = || query::values(Unpinned(&sql), &arguments);
+        trigger_path::writing(self.policy.table, TableWrite::Update(&[]), lock)
     }
 
     fn apply(&self, size: i32, after: Option<&str>) -> BatchOutcome {

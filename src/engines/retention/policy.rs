@@ -30,7 +30,7 @@ impl Policy {
 }
 
 /// Returns the search path for the statement that deletes, summarizes or updates expired rows. It
-/// lets the application's triggers on the written tables resolve unqualified names.
+/// lets the application's functions on the written tables resolve unqualified names.
 pub fn trigger_path(table: &Table, spec: &Retention) -> TriggerPath {
     let columns: Vec<_> = spec.columns.keys().cloned().collect();
     let writes = match spec.summary.as_deref().and_then(Table::parse) {

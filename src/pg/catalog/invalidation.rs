@@ -38,11 +38,17 @@ const MOST_CHANGED: usize = 10_000;
 pub fn take_changed_tables() -> Option<Vec<pg_sys::Oid>> {
     // The first use of the watchers registers the callbacks.
     WATCHERS.with(|_| ());
-    // SAFETY: PostgreSQL does the same whenever it locks a relation.
-    unsafe { pg_sys::AcceptInvalidationMessages() };
+    accept_pending();
     CHANGED
         .replace(Some(FxHashSet::default()))
         .map(Vec::from_iter)
+}
+
+/// Brings caches and prepared statements up to date with the DDL that others have committed.
+/// PostgreSQL skips that for a prepared statement whose locks the transaction already holds.
+pub fn accept_pending() {
+    // SAFETY: PostgreSQL does the same whenever it acquires a new lock on a relation.
+    unsafe { pg_sys::AcceptInvalidationMessages() };
 }
 
 /// Counts the changes to `pg_type`, including the row types of all sessions' temporary tables.

@@ -6,6 +6,7 @@
 //! [`alter`] and [`side_table`] write the catalog.
 
 pub mod alter;
+mod called_functions;
 pub mod column_value;
 pub mod columns;
 pub mod constraints;

@@ -1,16 +1,7 @@
 -- Procedural triggers without a search path of their own that a write fires.
--- $1: the table, $2: the event, $3: the updated columns.
-WITH RECURSIVE written (relation, event, columns) AS (
-    SELECT $1, $2, $3 COLLATE "C"
-    UNION
-    -- A delete goes on through the actions of foreign keys. 8 is DELETE, and 16 is UPDATE.
-    SELECT k.conrelid, CASE k.confdeltype WHEN 'c' THEN 8 ELSE 16 END,
-           ARRAY(SELECT a.attname::text FROM pg_attribute a
-                 WHERE a.attrelid = k.conrelid AND a.attnum = ANY (coalesce(k.confdelsetcols, k.conkey)) AND k.confdeltype <> 'c')
-    FROM written w JOIN pg_constraint k ON k.confrelid = w.relation AND w.event = 8
-    WHERE k.contype = 'f' AND k.confdeltype IN ('c', 'n', 'd') AND k.conparentid = 0
-), reached (relation, event, columns, part) AS (
-    SELECT *, relation FROM written
+-- $1: the table, $2: the event (4 is INSERT, 8 DELETE and 16 UPDATE), $3: the updated columns.
+WITH RECURSIVE reached (relation, event, columns, part) AS (
+    SELECT $1, $2, $3 COLLATE "C", $1
     UNION
     -- pg_partition_tree() would lock every partition. An INSERT (4) does not reach inheritance
     -- children.
@@ -29,8 +20,7 @@ WITH RECURSIVE written (relation, event, columns) AS (
 SELECT t.oid, t.tgrelid, t.tgname::text, format('trigger %I on %s', t.tgname, t.tgrelid::regclass),
        f.oid::regprocedure::text, f.pronamespace,
        ARRAY(SELECT nspname::text FROM pg_namespace WHERE oid IN (f.pronamespace, c.relnamespace) ORDER BY oid <> f.pronamespace),
-       t.tginitdeferred
+       t.tginitdeferred, f.oid
 FROM fired t JOIN pg_proc f ON f.oid = t.tgfoid JOIN pg_language l ON l.oid = f.prolang AND l.lanispl
 JOIN pg_class c ON c.oid = t.tgrelid
 WHERE NOT EXISTS (SELECT FROM unnest(f.proconfig) setting WHERE setting LIKE 'search_path=%')
-ORDER BY 4

@@ -418,7 +418,8 @@ impl ChildRows<'_> {
         // `ParentTarget::apply` recounts instead.
         let can_add = !was_recounted(plan.child, self.at_commit())
             && (plan.has_start_trigger || !target.needs_order());
-        as_rollup_write(|| target.apply(connection, changes, can_add));
+        let apply = || as_rollup_write(|| target.apply(connection, changes, can_add));
+        target.first().under_parent_path(apply);
 
         // Triggers on the parent may have written more child rows, which a recount during this
         // update may have included. Mark the child table, so that those rows cause another recount
