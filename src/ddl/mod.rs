@@ -5,7 +5,8 @@
 //! arguments. [`migration`] keeps them valid in three steps:
 //!
 //! 1. Before a DDL statement, [`scope`] finds the attachments that it can affect, using the index
-//!    in [`mentions`]. A [`watch`] for each records the objects to which its names refer.
+//!    in [`mentions`], and [`locks`] locks their tables. A [`watch`] for each records the objects to
+//!    which its names refer.
 //! 2. After the statement, the watch writes the new names back, adds triggers to new partitions,
 //!    and has stored values corrected. [`dropped_tables`] handles CASCADE.
 //! 3. Before the commit, an error is raised if the transaction has left an attachment broken.
@@ -15,6 +16,7 @@
 //! detect a table or column swap that spans several transactions.
 
 mod dropped_tables;
+mod locks;
 mod mentions;
 mod migration;
 mod options;
