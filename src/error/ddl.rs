@@ -9,7 +9,7 @@ errors! {
         "{cost} If you accept that, run this before the migration: {detach_call}";
     suspended(engine: &str, problem: &str, detach_call: &str) ERRCODE_WARNING,
         "the {engine} has stopped: {problem}",
-        "Call its create function again, or remove it: {detach_call}";
+        "Repeat the call that configured this feature, or remove it: {detach_call}";
     detach_concurrently(engine: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "the {engine} cannot follow DETACH PARTITION CONCURRENTLY",
         "Detach the partition without CONCURRENTLY.";

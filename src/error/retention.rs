@@ -3,13 +3,13 @@
 errors! {
     cascades(table: &str, reached: &str) ERRCODE_WARNING,
         "a policy of {table} also deletes rows of {reached} by cascade, whatever their age, and does not count them",
-        "To keep such rows, leave out their parents with a condition.";
+        "To keep such rows, exclude their parents with the argument \"condition\".";
     audit_log(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "{table} is an audit log, and its rows stay",
         "To delete old entries, set the log's retention period (option \"keep\") with community_core.set_option.";
     invalid_action(action: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "action \"{action}\" does not exist or does not fit columns and summary",
-        "Use delete without columns, null with a list of columns, anonymize with an object of columns and expressions, or summarize with the same and another table.";
+        "Use 'delete' without columns, 'null' with a list of columns, 'anonymize' with an object that maps columns to expressions, or 'summarize' with such an object and a summary table.";
     keep_nothing(keep: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "rows cannot be kept for \"{keep}\"",
         "Pass an interval such as '90 days', whose parts are positive.";
@@ -18,29 +18,29 @@ errors! {
         "Pass a name of 1 to {longest} bytes.";
     not_an_age(table: &str, column: &str, type_name: &str) ERRCODE_DATATYPE_MISMATCH,
         "column \"{column}\" of table {table} has type {type_name} and says no age",
-        "Name a column of type timestamptz, timestamp or date.";
+        "Pass a column of type timestamptz, timestamp or date.";
     not_nullable(table: &str, column: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "column \"{column}\" of table {table} is NOT NULL",
-        "Use action anonymize with a value for it.";
+        "Use the action 'anonymize' with a replacement value for this column.";
     unfit_value(table: &str, column: &str, sql: &str, reason: &str) ERRCODE_DATATYPE_MISMATCH,
         "column \"{column}\" of table {table} cannot be set to {sql}: {reason}",
-        "Give a value of the column's type.";
+        "Pass an expression of the column's type.";
     no_key(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "no column of {table} says which rows are summarized together",
-        "Add a column that is no aggregate, such as a day.";
+        "Add a grouping column that is not an aggregate, such as a day.";
     log_of_another(log: &str, table: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "{log} does not belong to the owner of {table}",
-        "Name another log: create_retention_policy(…, log => 'name').";
+        "Choose another log: create_retention_policy(…, log => 'name').";
     not_a_log(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "table {log} exists and is no log of retention",
-        "Name another log: create_retention_policy(…, log => 'name').";
+        "Choose another log: create_retention_policy(…, log => 'name').";
     no_such_policy(table: &str, policy: &str) ERRCODE_UNDEFINED_OBJECT,
         "table {table} has no retention policy \"{policy}\"",
         "List the policies with community_core.retention_policies().";
     invalid_batch(rows: i32) ERRCODE_INVALID_PARAMETER_VALUE,
         "a batch cannot have {rows} rows",
-        "Pass a number of rows from 1 on.";
+        "Pass a batch size of at least 1.";
     not_idempotent(table: &str, policy: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "retention policy \"{policy}\" of table {table} gives a row another value each time",
-        "Anonymize to an expression that gives an anonymized row the values it has.";
+        "Use an expression that leaves an already anonymized row unchanged, such as a constant.";
 }
