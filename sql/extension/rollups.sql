@@ -47,7 +47,7 @@ $$Keeps a column of a parent table equal to an aggregate over its child rows.
 The caller must own both tables. Clients that write to the child need no privileges on the parent. A notice reports how
 many stored values were replaced. Call the function again to repair or change the rollup.
 
-It warns about a missing index, another trigger that writes the column, and a trigger on the parent that needs a search
+It warns about a missing index, another trigger that writes the column, and a function used by the parent that needs a search
 path. It also warns if the column has a unique index, has a foreign key without ON DELETE SET NULL or SET DEFAULT, or is an
 integer column that stores an average. Finally, it warns if rollups form a cycle of tables, if the parent's rollups
 differ in `at_commit`, or if a literal such as `'now'` or `'today'` becomes a fixed time.
@@ -71,7 +71,8 @@ Arguments:
   still apply.
 - at_commit: Defer the parent's update until the transaction commits. Until then, the transaction sees the old value.
   This has no benefit if each statement is its own transaction.
-- validate: Count the existing rows now, blocking writes. If false, call `validate_rollups` later. Until then, each write
+- validate: Count the existing rows now, blocking writes, and also row locks and foreign key checks on the parent. For
+  large tables, pass false and call `validate_rollups` later. Until then, each write
   recounts the parent rows that it affects, `status()` reports the rollup, and `verify_counters` skips it.
 
 Errors:
@@ -86,6 +87,7 @@ Errors:
 - 42804: A column or a value has the wrong type.
 - 42830: The tables do not have exactly one foreign key, or the parent's key is ambiguous or not unique.
 - 42P17: An expression is not immutable.
+- 55P03: Concurrent transactions kept the tables from being free together.
 
 Example:
 SELECT community_core.create_rollup('topics', 'last_reply_at', 'max(created_at)', 'replies');
