@@ -48,6 +48,7 @@ Errors:
 - 42622: The name `<schema>_audit` is too long.
 - 42703: A column does not exist.
 - 42P01: A table does not exist.
+- 55P03: Concurrent transactions kept the tables from being free together. Pass one table per transaction.
 - 55000: `log` is not an audit log.
 
 Example:
