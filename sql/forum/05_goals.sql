@@ -212,6 +212,11 @@ GRANT EXECUTE ON FUNCTION start_goal(uuid), pause_goal(uuid), resume_goal(uuid),
 CREATE OR REPLACE FUNCTION keep_current_goal() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+    -- An ORM sends the unchanged status when it saves the progress of a goal.
+    IF TG_OP = 'UPDATE' AND (OLD.user_id, OLD.goal_id, OLD.status)
+                            IS NOT DISTINCT FROM (NEW.user_id, NEW.goal_id, NEW.status) THEN
+        RETURN NULL;
+    END IF;
     IF TG_OP <> 'DELETE' AND NEW.status = 'active' THEN
         UPDATE @schema@.profiles p SET current_goal_id = NEW.goal_id
         WHERE p.id = NEW.user_id AND p.current_goal_id IS DISTINCT FROM NEW.goal_id;

@@ -195,6 +195,13 @@ DECLARE
     earned  @schema@.safety_hold_state;
     ends_at timestamptz;
 BEGIN
+    -- Saving a strike with the same points and window must not renew a hold that staff cleared.
+    -- JavaScript clients send the times back with a precision of milliseconds.
+    IF TG_OP = 'UPDATE' AND (OLD.user_id, OLD.points) = (NEW.user_id, NEW.points)
+       AND NEW.window_start BETWEEN OLD.window_start - interval '1 ms' AND OLD.window_start + interval '1 ms'
+       AND NEW.window_end BETWEEN OLD.window_end - interval '1 ms' AND OLD.window_end + interval '1 ms' THEN
+        RETURN NULL;
+    END IF;
     -- Updates the user's row, so that concurrent strikes are added up one after the other. Under REPEATABLE READ, the
     -- second does not see the first and fails with 40001.
     UPDATE @schema@.users u SET suspended_at = u.suspended_at WHERE u.id = NEW.user_id;

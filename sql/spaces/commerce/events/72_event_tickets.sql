@@ -87,31 +87,6 @@ SELECT community_core.create_counter('event_tickets', 'coupon_id', 'event_coupon
 SELECT community_core.create_counter('event_tickets', 'ticket_type_id', 'event_ticket_types',
                                      'places_taken', filter => 'status <> ''cancelled''');
 
-CREATE OR REPLACE FUNCTION settle_ticket() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    SELECT e.currency, e.end_at INTO NEW.currency, NEW.event_end_at FROM @schema@.events e WHERE e.id = NEW.event_id;
-    RETURN NEW;
-END;
-$$;
-COMMENT ON FUNCTION settle_ticket() IS
-    'Trigger: a new ticket has the currency and the end of its event.';
-CREATE OR REPLACE TRIGGER event_tickets_settle
-    BEFORE INSERT OR UPDATE OF event_id ON event_tickets FOR EACH ROW
-    EXECUTE FUNCTION settle_ticket();
-
-CREATE OR REPLACE FUNCTION follow_event_end() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    UPDATE @schema@.event_tickets t SET event_end_at = NEW.end_at WHERE t.event_id = NEW.id;
-    RETURN NULL;
-END;
-$$;
-COMMENT ON FUNCTION follow_event_end() IS 'Trigger: when an event is moved, its tickets know.';
-CREATE OR REPLACE TRIGGER events_follow_end
-    AFTER UPDATE OF end_at ON events FOR EACH ROW WHEN (OLD.end_at <> NEW.end_at)
-    EXECUTE FUNCTION follow_event_end();
-
 CREATE POLICY event_tickets_select_party ON event_tickets
     FOR SELECT TO authenticated
     USING (profile_id = (SELECT auth.uid())
