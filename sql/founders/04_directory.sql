@@ -98,12 +98,49 @@ CREATE POLICY community_profiles_update_own ON community_profiles
 CREATE POLICY community_profiles_delete_own ON community_profiles
     FOR DELETE TO authenticated USING (user_id = (SELECT auth.uid()));
 
+-- A person without a profile is shown with the name of the sign-up. A member who hid or replaced
+-- that name must not reveal it by deleting the profile.
+CREATE TABLE @private@.deleted_profiles (
+    user_id uuid NOT NULL,
+    CONSTRAINT deleted_profiles_pkey PRIMARY KEY (user_id),
+    CONSTRAINT deleted_profiles_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES auth.users (id) ON DELETE CASCADE
+);
+COMMENT ON TABLE @private@.deleted_profiles IS
+    'The people whose profile was deleted. They are shown without a name and get no automatic profile, until they insert a new one.';
+
+CREATE OR REPLACE FUNCTION @private@.record_deleted_profile() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF TG_OP = 'TRUNCATE' THEN
+        INSERT INTO @private@.deleted_profiles (user_id)
+        SELECT u.id FROM @schema@.community_profiles p JOIN auth.users u ON u.id = p.user_id
+        ON CONFLICT DO NOTHING;
+    ELSIF OLD.user_id IS DISTINCT FROM NEW.user_id THEN
+        -- If the profile is being deleted with its account, auth.users no longer has the row.
+        INSERT INTO @private@.deleted_profiles (user_id)
+        SELECT u.id FROM auth.users u WHERE u.id = OLD.user_id ON CONFLICT DO NOTHING;
+        DELETE FROM @private@.deleted_profiles d WHERE d.user_id = NEW.user_id;
+    END IF;
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION @private@.record_deleted_profile() IS
+    'Internal. Trigger: adds a person who loses the profile to deleted_profiles, and removes one who gets a profile.';
+CREATE OR REPLACE TRIGGER community_profiles_record_deletion
+    AFTER INSERT OR DELETE OR UPDATE OF user_id ON community_profiles
+    FOR EACH ROW EXECUTE FUNCTION @private@.record_deleted_profile();
+CREATE OR REPLACE TRIGGER community_profiles_record_truncate
+    BEFORE TRUNCATE ON community_profiles
+    FOR EACH STATEMENT EXECUTE FUNCTION @private@.record_deleted_profile();
+
 CREATE OR REPLACE FUNCTION create_profile() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     person CONSTANT uuid := pg_catalog.to_jsonb(NEW) ->> TG_ARGV[0];
 BEGIN
-    IF NOT EXISTS (SELECT FROM @schema@.community_profiles p WHERE p.user_id = person) THEN
+    IF NOT EXISTS (SELECT FROM @schema@.community_profiles p WHERE p.user_id = person)
+       AND NOT EXISTS (SELECT FROM @private@.deleted_profiles d WHERE d.user_id = person) THEN
         INSERT INTO @schema@.community_profiles (user_id) VALUES (person) ON CONFLICT (user_id) DO NOTHING;
         UPDATE @schema@.directory_entries d SET is_automatic = true WHERE d.user_id = person AND FOUND;
     END IF;
@@ -111,7 +148,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION create_profile() IS
-    'Trigger: creates the profile of the person in the column TG_ARGV[0] at the first use of the module.';
+    'Trigger: creates the profile of the person in the column TG_ARGV[0] at the first use of the module, unless the person''s profile was deleted.';
 
 -- An application may insert a profile after create_profile has already made one. The INSERT then
 -- replaces that profile, unless a client has changed it. Replacing a changed profile could reveal
@@ -227,9 +264,12 @@ SELECT user_id, display_name, avatar_url FROM directory_entries WHERE (SELECT ma
 UNION ALL
 -- Falls back to the sign-up data, because the statement that inserts a person's first post does not
 -- see a profile yet.
-SELECT u.id, community_core.signup_name(to_jsonb(u) -> 'raw_user_meta_data'),
-       community_core.signup_picture(to_jsonb(u) -> 'raw_user_meta_data')
-FROM auth.users u
+SELECT u.id,
+       CASE WHEN deleted.user_id IS NULL
+            THEN community_core.signup_name(to_jsonb(u) -> 'raw_user_meta_data') END,
+       CASE WHEN deleted.user_id IS NULL
+            THEN community_core.signup_picture(to_jsonb(u) -> 'raw_user_meta_data') END
+FROM auth.users u LEFT JOIN @private@.deleted_profiles deleted ON deleted.user_id = u.id
 WHERE (SELECT may_act_as()) AND NOT EXISTS (SELECT FROM directory_entries d WHERE d.user_id = u.id);
 COMMENT ON VIEW member_names IS
-    'Name and picture of every member who shows them, in the directory or not. For the functions that embed a person.';
+    'Name and picture of every member who shows them, in the directory or not. Both are NULL after the profile is deleted. For the functions that embed a person.';

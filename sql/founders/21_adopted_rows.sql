@@ -23,7 +23,8 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     people CONSTANT uuid[] := ARRAY(
         SELECT c.user_id FROM @schema@.consent_preferences c WHERE c.category = 'directory' AND c.enabled
-          AND NOT EXISTS (SELECT FROM @schema@.community_profiles p WHERE p.user_id = c.user_id));
+          AND NOT EXISTS (SELECT FROM @schema@.community_profiles p WHERE p.user_id = c.user_id)
+          AND NOT EXISTS (SELECT FROM @private@.deleted_profiles d WHERE d.user_id = c.user_id));
     resume text;
 BEGIN
     IF people <> '{}' THEN

@@ -9,7 +9,8 @@ INSERT INTO test.filled VALUES
     ('a profile comes with the next use', '{forum.profiles, founders.community_profiles}'),
     ('the table records events as they happen',
      '{forum.report_evidence, founders.consent_audit_log, linkup.domain_events, linkup.profile_events, spaces.audit_logs,
-       spaces.feature_flag_audit, spaces.post_versions, spaces.report_evidence, spaces.reports, spaces_private.space_guests}'),
+       spaces.feature_flag_audit, spaces.post_versions, spaces.report_evidence, spaces.reports, spaces_private.space_guests,
+       founders_private.deleted_profiles}'),
     ('the application has decided about past rows', '{linkup.entitlements, linkup.safety_holds, spaces.privilege_thresholds}'),
     ('backfill_reputation adds them on request', '{spaces.reputation_aggregates, spaces.reputation_events}');
 SELECT test.equal(string_agg(DISTINCT target[1], ', '), NULL)
