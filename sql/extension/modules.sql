@@ -8,7 +8,8 @@ keeps its rows, and roles that could use it keep their access to all rows. If an
 error lists them all. Each risk to your application raises a warning. `plan_module` previews both.
 
 If an adopted table has columns of your own, the module gives app roles no access to it until you set its option
-`module_access` to `on`.
+`module_access` to `on`. If such a table decides who has access and has rows, the module withholds all access from app
+roles. Check the rows, then set the option to `trusted`, which keeps the table closed, or to `on`.
 
 Arguments:
 - module: `founders`, `forum`, `spaces`, `linkup` or `tenancy`.
@@ -39,7 +40,8 @@ Arguments:
 - module, schema, part: As for `install_module`.
 
 Returns: One row for each object. `effect` is `stop` for an obstacle, `warn` for a danger to the application, `overwrite` for
-stored values that change, `omit` for a policy or grant that would expose your own columns, `replace` or `add`.
+stored values that change, `omit` for a policy or grant that would expose your own columns or rely on unconfirmed rows,
+`replace` or `add`.
 `kind`, `relation` and `name` identify the object as in `verify_module`. A new table has a single row, which also covers
 the objects that belong to it.
 

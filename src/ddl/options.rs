@@ -116,10 +116,9 @@ fn options(
                 if option.name == MODULE_ACCESS.name
                     && let Some(access) = adopted::access(relation)
                 {
-                    let value = if access.is_open() { "on" } else { "off" };
                     return (
                         option.name,
-                        Some(value.to_owned()),
+                        Some(access.value().to_owned()),
                         access.is_chosen(),
                         option.accepts,
                     );

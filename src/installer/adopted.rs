@@ -8,7 +8,7 @@
 
 use super::adoption::table_access::{self, Access};
 use super::adoption::usage::TableUsage;
-use super::adoption::{addresses, open_columns, superseded};
+use super::adoption::{addresses, confirmation, former_policies, open_columns, superseded};
 use super::compare::describe::{FactKey, SchemaDescription};
 use super::compare::kind::ObjectKind;
 use super::registry::{self, ObjectOrigin, objects, record_objects};
@@ -23,22 +23,23 @@ use crate::pg::catalog::{self, columns, quote_ident, quote_qualified, unpinned};
 use crate::pg::owner_rights::{as_state_owner, is_state_owner};
 use crate::pg::query;
 use crate::state::module_tables;
+use pgrx::notice;
 use pgrx::pg_sys::Oid;
 
 /// Unlike other options, this one is stored in `community_state` and not in a trigger. Callers must
 /// use [`set_access`] and [`access`] instead of the methods of [`OptionDefinition`].
 pub static MODULE_ACCESS: OptionDefinition = OptionDefinition {
     name: table_access::OPTION,
-    accepts: "on or off",
+    accepts: "on, off or trusted",
     default: None,
-    description: "With `on`, app roles get the module's policies, grants and functions for an adopted table, which cover your own columns too. A table that has such columns at its adoption starts with `off`. A table that the module created takes only `on`, which accepts that the columns you add to it are open.",
+    description: "With `on`, app roles get the module's policies, grants and functions for an adopted table, which cover your own columns too. A table that has such columns at its adoption starts with `off`. If it also decides who has access and has rows, the module withholds all access from app roles until you confirm the rows with `on`, or with `trusted`, which keeps the table closed. A table that the module created takes only `on`, which accepts that the columns you add to it are open.",
     applies: |table| access(table).is_some(),
     parse: |value| parse(value).map(|access| access.name().to_owned()),
     changed: |_, _| (),
 };
 
 fn parse(value: &str) -> Option<Access> {
-    [Access::On, Access::Off]
+    [Access::On, Access::Off, Access::Trusted]
         .into_iter()
         .find(|access| value.eq_ignore_ascii_case(access.name()))
 }
@@ -68,16 +69,32 @@ pub fn access(table: Oid) -> Option<Access> {
     let is_extended = columns::all(table)
         .iter()
         .any(|column| !defined.contains(&column.name));
-    Access::recorded(&before, &name.relation).or(is_extended.then_some(Access::Given))
+    match Access::recorded(&before, &name.relation) {
+        Some(Access::Given) if is_closed_until_confirmed(&name, &before) => Some(Access::Withheld),
+        recorded => recorded.or(is_extended.then_some(Access::Given)),
+    }
+}
+
+/// Checks whether a table lacks the module's policies while the owner has yet to confirm a table.
+/// One that an earlier part of the module has opened keeps them.
+fn is_closed_until_confirmed(name: &RelationName, before: &SchemaDescription) -> bool {
+    let definition = &as_state_owner(|| objects(&name.schema, ObjectOrigin::Module));
+    let usage = TableUsage {
+        schema: &name.schema,
+        table: &name.relation,
+        definition,
+        before,
+    };
+    !confirmation::pending_tables(before, definition).is_empty() && usage.openings().is_empty()
 }
 
 /// Stores `module_access`, or resets it if `value` is `None`. An adopted table then gets or loses
 /// the module's policies and grants. This runs as an upgrade of the schema, because running
 /// `install_module()` again would also undo the owner's changes, such as a dropped policy.
 pub fn set_access(table: Oid, value: Option<&str>) {
-    let invalid =
-        |value| error::attachment::invalid_option(MODULE_ACCESS.name, value, MODULE_ACCESS.accepts);
-    let chosen = value.map(|value| parse(value).unwrap_or_else(|| error::raise(invalid(value))));
+    let chosen = value.map(|value| {
+        parse(value).unwrap_or_else(|| error::raise(error::module::invalid_access(value)))
+    });
     let RelationName { schema, relation } = &RelationName::of(table).unwrap_or_default();
 
     as_state_owner(|| {
@@ -92,8 +109,8 @@ pub fn set_access(table: Oid, value: Option<&str>) {
             return;
         }
 
-        // The module created this table, so its policies and grants stay. Reject `off`, and
-        // otherwise only store the option.
+        // The module created this table, so its policies and grants stay. Reject `off` and
+        // `trusted`, and otherwise only store the option.
         if before
             .get(&FactKey::of(ObjectKind::Table, relation, ""))
             .is_none()
@@ -101,20 +118,22 @@ pub fn set_access(table: Oid, value: Option<&str>) {
             let accepted = FactKey::of(ObjectKind::Access, relation, Access::On.name());
             match chosen {
                 Some(Access::On) => before.facts.push((accepted, String::new())),
-                Some(_) => error::raise(error::module::always_open(&quote_qualified(
-                    schema, relation,
-                ))),
+                Some(closed) => error::raise(error::module::always_open(
+                    &quote_qualified(schema, relation),
+                    closed.name(),
+                )),
                 None => before.facts.retain(|(key, _)| *key != accepted),
             }
             return record_objects(schema, ObjectOrigin::Before, &before);
         }
 
         let definition = &objects(schema, ObjectOrigin::Module);
+        let former = before.clone();
         let usage = TableUsage {
             schema,
             table: relation,
             definition,
-            before: &before,
+            before: &former,
         };
         let access = chosen.unwrap_or_else(|| Access::default_for(usage));
 
@@ -124,18 +143,24 @@ pub fn set_access(table: Oid, value: Option<&str>) {
             }
         }
 
-        // Drop the application's policies that the module's policies replace, such as
-        // `linkups_select_member`, and store them so that they can be restored.
-        if access.is_open() {
-            let module = registry::require(schema).module.name;
-            let dropped = superseded::drop_at_opening(module, schema, relation);
-            superseded::announce(module, &dropped, &before);
-            before = before.without(&dropped);
-            before.facts.extend(dropped.facts);
+        if access.confirms_rows() {
+            confirmation::confirm(usage, &mut before);
         }
-
         record_objects(schema, ObjectOrigin::Before, &before);
-        Upgrade::plan(schema).lock_and_run();
+
+        // Drop the application's policies that the module's policies replace, such as
+        // `linkups_select_member`, only when all tables are locked. Holding the lock of that DROP
+        // while waiting for the other tables could deadlock with a request.
+        let module = registry::require(schema).module.name;
+        Upgrade::plan(schema).lock_and_run(|| superseded::drop_at_opening(module, schema, &former));
+
+        let pending = confirmation::pending_tables(&before, definition);
+        if !pending.is_empty() {
+            notice!(
+                "module {module} withholds access from app roles until you confirm the rows of {}",
+                pending.join(", ")
+            );
+        }
     });
 }
 
@@ -186,6 +211,29 @@ fn added_columns() -> Vec<Finding> {
     all
 }
 
+/// Reports an adopted table without the option `module_access`: what it exposes if it is open, or
+/// that it is closed.
+fn default_access(usage: TableUsage) -> Option<Finding> {
+    let table = quote_qualified(usage.schema, usage.table);
+    match Access::recorded(usage.before, usage.table)? {
+        Access::Given => {
+            let detail = table_access::exposure(usage, usage.before)?;
+            let [close, accept] = [Access::Off, Access::On]
+                .map(|access| table_access::set_option_call(usage, access));
+            Some(Finding::warning(table, detail).with_fixes([
+                Fix::repair("to close the table", close),
+                Fix::Alternative(FixStatement::new("or accept it", accept)),
+            ]))
+        }
+        Access::Withheld if table_access::with_openings(usage.before).contains(&usage.table) => {
+            let detail = "the table has columns of your own, so the module gives app roles no access until its option module_access is on";
+            let detail = detail.to_owned() + table_access::admin_warning(usage);
+            Some(Finding::new(Severity::Ok, table, detail))
+        }
+        _ => None,
+    }
+}
+
 /// Checks the adopted tables of all modules, and the tables with added columns. The caller must
 /// already act as the owner of `community_state`.
 pub fn findings() -> AdoptionFindings {
@@ -199,33 +247,16 @@ pub fn findings() -> AdoptionFindings {
         let module = registry::require(schema).module;
         let before = objects(schema, ObjectOrigin::Before);
         let definition = objects(schema, ObjectOrigin::Module);
+        let kept = objects(schema, ObjectOrigin::Kept);
         for usage in table_access::adopted(schema, &before, &definition) {
             let Some(oid) = catalog::find(schema, usage.table) else {
                 continue;
             };
             let table = quote_qualified(schema, usage.table);
 
-            match Access::recorded(&before, usage.table) {
-                Some(Access::Given) => {
-                    if let Some(detail) = table_access::exposure(usage, &before) {
-                        let [close, accept] = [Access::Off, Access::On]
-                            .map(|access| table_access::set_option_call(usage, access));
-                        all.access
-                            .push(Finding::warning(&table, detail).with_fixes([
-                                Fix::repair("to close the table", close),
-                                Fix::Alternative(FixStatement::new("or accept it", accept)),
-                            ]));
-                    }
-                }
-                Some(Access::Withheld)
-                    if table_access::with_openings(&before).contains(&usage.table) =>
-                {
-                    let detail = "the table has columns of your own, so the module gives app roles no access until its option module_access is on";
-                    let detail = detail.to_owned() + table_access::admin_warning(usage);
-                    all.access.push(Finding::new(Severity::Ok, &table, detail));
-                }
-                _ => (),
-            }
+            all.access
+                .extend(confirmation::finding(usage).or_else(|| default_access(usage)));
+            all.access.extend(former_policies::finding(usage, &kept));
 
             if let Some(detail) = addresses::leak(module, usage, None) {
                 all.addresses.push(

@@ -32,6 +32,8 @@
 //! - An upgraded schema **catches up** while backfills are queued ([`upgrading::catch_up`]).
 //! - An **adopted** table existed before its module. It is **open** if it has the module's policies
 //!   and grants, and otherwise **closed** ([`adoption::table_access`]).
+//! - A module **withholds** all access from app roles while the confirmation of an adopted table's
+//!   rows is pending ([`adoption::confirmation`]).
 //! - A module that is **removed** without its data leaves its tables, which a later installation
 //!   uses again.
 //!

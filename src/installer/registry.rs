@@ -156,7 +156,8 @@ pub enum ObjectOrigin {
     /// The objects that the module defines. `verify_module()` compares the schema with them.
     Module,
     /// The objects that `remove_module()` left in place, such as tables, and the default retention
-    /// policies that it dropped. A later installation uses both again.
+    /// policies that it dropped. A later installation uses both again. Also lists the policies that
+    /// an upgrade left in place although this release withholds them.
     Kept,
     /// The schema before the installation: the application's tables that the module now uses, and
     /// the objects that it replaced. Also stores each table's option `module_access`.

@@ -8,11 +8,12 @@
 //! The *registry* is the tables in `community_state` that list the installed modules and their
 //! objects.
 
+use super::confirmation::{self, RowCheck};
 use super::dangers::NewAdoption;
 use super::finding::{InstallEffect, InstallFinding};
 use super::table_access::{self, Access};
 use super::usage::TableUsage;
-use super::{addresses, clashes, obstacles};
+use super::{addresses, clashes, former_policies, obstacles};
 use crate::error;
 use crate::installer::apply::statements;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, Touched};
@@ -41,11 +42,15 @@ pub struct AdoptionState {
     known: HashSet<FactKey>,
     /// The objects that the registry listed as defined by the module before this call.
     made: HashSet<FactKey>,
-    /// The module's policies and grants that are omitted because a table is closed.
+    /// The module's policies and grants that are omitted because a table is closed, or because
+    /// the owner has yet to confirm the rows of one.
     withheld: HashSet<FactKey>,
     /// Grants that are now withheld, but that a release before 0.9.0 made. The upgrade warns of
     /// them instead of revoking them.
     left_to_owner: HashSet<FactKey>,
+    /// Policies on moved secrets that are now withheld, but that a release before 0.10.0 created.
+    /// They stay until the owner drops them.
+    pub former_policies: SchemaDescription,
 }
 
 impl AdoptionState {
@@ -58,6 +63,7 @@ impl AdoptionState {
             made: HashSet::new(),
             withheld: HashSet::new(),
             left_to_owner: HashSet::new(),
+            former_policies: SchemaDescription::default(),
         }
     }
 
@@ -67,6 +73,7 @@ impl AdoptionState {
         schema: &str,
         expected: &SchemaDescription,
         found: &SchemaDescription,
+        row_check: RowCheck,
     ) -> AdoptionState {
         let made = objects(schema, ObjectOrigin::Module);
         let kept = objects(schema, ObjectOrigin::Kept);
@@ -88,10 +95,14 @@ impl AdoptionState {
         facts.facts.extend(theirs.cloned());
 
         let before = facts.clone();
-        let tables = table_access::adopted(schema, &before, expected).into_iter();
-        let withheld = tables
-            .flat_map(|usage| table_access::decide(usage, &mut facts, &made, found))
-            .collect();
+        let tables = table_access::adopted(schema, &before, expected);
+        let mut withheld = HashSet::new();
+        for &usage in &tables {
+            withheld.extend(table_access::decide(usage, &mut facts, &made, found));
+            if new_tables.iter().any(|table| table == usage.table) {
+                confirmation::record_adoption(usage, &mut facts, row_check);
+            }
+        }
 
         let mut state = AdoptionState {
             before: facts,
@@ -100,11 +111,52 @@ impl AdoptionState {
             made: made.facts.into_iter().map(|(key, _)| key).collect(),
             withheld,
             left_to_owner: HashSet::new(),
+            former_policies: SchemaDescription::default(),
         };
+        for &usage in &tables {
+            state.keep_former_policies(usage, &kept, found);
+        }
         if compat::is_older_than(schema, "0.9.0") {
             state.leave_grants_to_owner(schema, expected, found);
         }
+        if !confirmation::pending_tables(&state.before, expected).is_empty() {
+            state.withhold_new_access(&tables, expected);
+        }
         state
+    }
+
+    /// Withholds the module from app roles, and treats the adopted tables as closed. What the
+    /// module has already granted stays: if the part `commerce` adopts `events`, members keep their
+    /// posts.
+    fn withhold_new_access(&mut self, tables: &[TableUsage], expected: &SchemaDescription) {
+        let mut access = confirmation::access_of_app_roles(expected);
+        access.extend(tables.iter().flat_map(|usage| usage.openings()));
+        access.retain(|key| !self.made.contains(key));
+        self.withheld.extend(access.into_iter().cloned());
+    }
+
+    /// Releases before 0.10.0 created the policies of `event_access` even if `events` was closed.
+    /// This treats them as made by the owner, so that they are not dropped. `kept` lists them after
+    /// the upgrade.
+    fn keep_former_policies(
+        &mut self,
+        usage: TableUsage,
+        kept: &SchemaDescription,
+        found: &SchemaDescription,
+    ) {
+        for key in usage.secret_policies() {
+            let is_former = kept.get(key).is_some()
+                || self.made.contains(key) && compat::is_older_than(usage.schema, "0.10.0");
+            if is_former
+                && self.withheld.contains(key)
+                && let Some(definition) = found.get(key)
+            {
+                self.made.remove(key);
+                self.former_policies
+                    .facts
+                    .push((key.clone(), definition.to_owned()));
+            }
+        }
     }
 
     /// Releases before 0.9.0 granted functions such as `join_space` even if their table,
@@ -151,6 +203,8 @@ impl AdoptionState {
         for usage in table_access::adopted(schema, &self.before, expected) {
             findings.extend(self.open_addresses(module, usage, found));
             findings.extend(self.access_warnings(usage));
+            findings.extend(confirmation::warning(usage));
+            findings.extend(former_policies::warning(usage, &self.former_policies));
         }
         findings.extend(obstacles::in_auth(module, parts));
         if self.known.is_empty() {
@@ -161,6 +215,7 @@ impl AdoptionState {
             return findings;
         }
 
+        findings.extend(self.omissions_until_confirmed(expected, &findings));
         let ours = self.applicable_definition(expected.clone());
 
         // `compare` omits the default and NOT NULL of a missing column. Pretend that the new
@@ -185,6 +240,27 @@ impl AdoptionState {
         findings.extend(adoption.keys_that_write_logs(&module.topics(parts).concat()));
         findings.extend(adoption.dangers(&new));
         findings
+    }
+
+    /// Returns an `omit` row of `plan_module()` for each withheld object that `reported` lacks, if
+    /// the owner has yet to confirm a table.
+    fn omissions_until_confirmed(
+        &self,
+        expected: &SchemaDescription,
+        reported: &[InstallFinding],
+    ) -> Vec<InstallFinding> {
+        let pending = confirmation::pending_tables(&self.before, expected);
+        if pending.is_empty() {
+            return Vec::new();
+        }
+
+        let reason = format!("until you confirm the rows of {}", pending.join(", "));
+        let keys = expected.facts.iter().map(|(key, _)| key);
+        keys.filter(|key| {
+            self.withheld.contains(key) && !reported.iter().any(|one| one.key == **key)
+        })
+        .map(|key| InstallEffect::Omit.of(key, reason.clone()))
+        .collect()
     }
 
     /// Reports if strangers could read the e-mail addresses that tenancy copies into `profiles`.
@@ -227,7 +303,7 @@ impl AdoptionState {
     fn access_warnings(&self, usage: TableUsage) -> Vec<InstallFinding> {
         match Access::recorded(&self.before, usage.table) {
             Some(Access::Withheld) if self.is_new(usage) => table_access::omissions(usage),
-            Some(Access::Withheld | Access::Off) => {
+            Some(Access::Withheld | Access::Off | Access::Trusted) => {
                 let warnings = [self.lost_functions(usage), self.retained_functions(usage)];
                 warnings.into_iter().flatten().collect()
             }

@@ -5,12 +5,18 @@
 //! [`finding`], which [`plan`] returns for `plan_module`. [`table_access`] decides whether a table
 //! gets the module's policies and grants, which [`usage`] lists. [`superseded`] drops and restores
 //! the application's objects that the module replaces.
+//!
+//! [`confirmation`] withholds the whole module until the owner has checked the adopted rows that
+//! decide who has access. [`former_policies`] reports access that only earlier releases gave.
 
 pub mod addresses;
 pub mod adopt;
 pub mod clashes;
+pub mod confirmation;
 pub mod dangers;
 pub mod finding;
+pub mod former_policies;
+pub mod moved_columns;
 pub mod obstacles;
 pub mod open_columns;
 pub mod plan;

@@ -1,6 +1,7 @@
 //! Implements `plan_module()`, which lists what an installation would do and changes nothing.
 
 use super::adopt::AdoptionState;
+use super::confirmation::RowCheck;
 use super::finding::{InstallEffect, InstallFinding};
 use super::{obstacles, superseded};
 use crate::installer::apply::install::{
@@ -58,7 +59,7 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
         (superseded, describe(schema))
     });
 
-    let adoption = AdoptionState::of(schema, &expected, &found);
+    let adoption = AdoptionState::of(schema, &expected, &found, RowCheck::Unlocked);
     let mut findings = adoption.findings(module, schema, parts, &expected, &found);
     let mut differences = compare(&adoption.applicable_definition(expected.clone()), &found);
     differences.retain(|one| {

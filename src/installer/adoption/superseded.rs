@@ -6,6 +6,7 @@
 //! off. It then gets its own policies back before the installation ends, unless they are recursive.
 
 use super::adopt::KEPT_ACCESS;
+use super::confirmation;
 use super::table_access::Access;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, Touched};
 use crate::installer::compare::facts::{admits_app_role, applies_to_reads};
@@ -37,10 +38,19 @@ pub fn drop_all(module: &str, schema: &str) -> SchemaDescription {
     drop_matching(module, schema, |_| true)
 }
 
-/// Drops the superseded policies that `table` kept while it was closed, because it now gets the
-/// module's policies. Returns the statements that create them again.
-pub fn drop_at_opening(module: &str, schema: &str, table: &str) -> SchemaDescription {
-    drop_matching(module, schema, |key| policy_table(key) == Some(table))
+/// Drops the superseded policies that a table kept while it was closed, if it now gets the module's
+/// policies, and stores the statements that create them again. `former` is the schema's list of the
+/// origin `before`, as it was until `module_access` changed.
+pub fn drop_at_opening(module: &str, schema: &str, former: &SchemaDescription) {
+    let before = objects(schema, ObjectOrigin::Before);
+    let dropped = drop_matching(module, schema, |key| {
+        is_on_closed_table(key, former) && !is_on_closed_table(key, &before)
+    });
+    announce(module, &dropped, &before);
+
+    let mut before = before.without(&dropped);
+    before.facts.extend(dropped.facts);
+    record_objects(schema, ObjectOrigin::Before, &before);
 }
 
 fn drop_matching(
@@ -60,8 +70,16 @@ fn drop_matching(
 /// Checks whether the superseded object is a policy that its table keeps, because the table is
 /// closed and the policy is not recursive. `before` contains each table's `module_access`.
 pub fn stays_on_closed_table(key: &FactKey, definition: &str, before: &SchemaDescription) -> bool {
+    is_on_closed_table(key, before) && !is_recursive(key, definition)
+}
+
+/// Checks whether the superseded object is a policy of a closed table. All adopted tables are
+/// closed while the owner has yet to confirm the rows of one.
+fn is_on_closed_table(key: &FactKey, before: &SchemaDescription) -> bool {
+    // Linkup and tenancy have no parts to remove, so they define every table in `before`.
+    let is_withholding = !confirmation::pending_tables(before, before).is_empty();
     let access = policy_table(key).and_then(|table| Access::recorded(before, table));
-    access.is_some_and(|access| !access.is_open()) && !is_recursive(key, definition)
+    access.is_some_and(|access| is_withholding || !access.is_open())
 }
 
 /// Checks whether a read policy queries its own table with the caller's privileges, which

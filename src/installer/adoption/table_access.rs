@@ -31,6 +31,8 @@ pub enum Access {
     Given,
     On,
     Off,
+    /// Closed like `Off`, but the owner has confirmed that the module may rely on the rows.
+    Trusted,
 }
 
 impl Access {
@@ -40,6 +42,7 @@ impl Access {
             Access::Given => "given",
             Access::On => "on",
             Access::Off => "off",
+            Access::Trusted => "trusted",
         }
     }
 
@@ -48,7 +51,13 @@ impl Access {
         let (key, _) = before
             .of_kind(ObjectKind::Access)
             .find(|(key, _)| key.relation == table)?;
-        let all = [Access::Withheld, Access::Given, Access::On, Access::Off];
+        let all = [
+            Access::Withheld,
+            Access::Given,
+            Access::On,
+            Access::Off,
+            Access::Trusted,
+        ];
         all.into_iter().find(|access| access.name() == key.name)
     }
 
@@ -64,8 +73,21 @@ impl Access {
         matches!(self, Access::Given | Access::On)
     }
 
+    /// Returns the value that `options()` shows.
+    pub fn value(self) -> &'static str {
+        match self {
+            Access::Withheld => Access::Off.name(),
+            Access::Given => Access::On.name(),
+            Access::On | Access::Off | Access::Trusted => self.name(),
+        }
+    }
+
     pub fn is_chosen(self) -> bool {
-        matches!(self, Access::On | Access::Off)
+        matches!(self, Access::On | Access::Off | Access::Trusted)
+    }
+
+    pub fn confirms_rows(self) -> bool {
+        matches!(self, Access::On | Access::Trusted)
     }
 }
 
@@ -79,6 +101,14 @@ pub fn own_columns(usage: TableUsage) -> Vec<String> {
     own.map(|column| quote_ident(&column.name)).collect()
 }
 
+/// Checks whether the description has the table outside `<schema>_private`. This looks for its
+/// columns, because a recorded definition omits the fact of the kind `table` if the adopted table
+/// is partitioned or forces row-level security.
+pub fn has_table(description: &SchemaDescription, table: &str) -> bool {
+    let mut columns = description.of_kind(ObjectKind::Column);
+    columns.any(|(key, _)| !key.is_private && key.relation == table)
+}
+
 /// Returns the adopted tables that are in `definition`. After a partial `remove_module`, `before`
 /// can also list tables that the module no longer defines.
 pub fn adopted<'a>(
@@ -86,8 +116,8 @@ pub fn adopted<'a>(
     before: &'a SchemaDescription,
     definition: &'a SchemaDescription,
 ) -> Vec<TableUsage<'a>> {
-    let tables = definition.of_kind(ObjectKind::Table);
-    let adopted = tables.filter(|(key, _)| !key.is_private && before.get(key).is_some());
+    let tables = before.of_kind(ObjectKind::Table);
+    let adopted = tables.filter(|(key, _)| !key.is_private && has_table(definition, &key.relation));
     adopted
         .map(|(key, _)| TableUsage {
             schema,
@@ -203,12 +233,10 @@ pub fn exposure(usage: TableUsage, before: &SchemaDescription) -> Option<String>
         ));
     }
 
-    let had_column = |name| {
-        before
-            .get(&FactKey::of(ObjectKind::Column, usage.table, name))
-            .is_some()
-    };
-    if is_tenancy_profiles(usage) && had_column("role") && !had_column("organization_id") {
+    if is_tenancy_profiles(usage)
+        && usage.had_column("role")
+        && !usage.had_column("organization_id")
+    {
         details.push(format!(
             "table {} had a role but no organization_id, so its roles may apply to your whole site",
             quote_qualified(usage.schema, usage.table)
@@ -243,10 +271,11 @@ pub fn omissions(usage: TableUsage) -> Vec<InstallFinding> {
     }
 
     let own = own_columns(usage).join(", ");
+    let secret_policies = usage.secret_policies();
     let elsewhere = |kind: ObjectKind| {
-        let others = openings
-            .iter()
-            .filter(|key| key.kind == kind && key.relation != table);
+        let others = openings.iter().filter(|key| {
+            key.kind == kind && key.relation != table && !secret_policies.contains(key)
+        });
         others.map(|key| key.bare_name()).collect::<BTreeSet<_>>()
     };
 
@@ -259,6 +288,10 @@ pub fn omissions(usage: TableUsage) -> Vec<InstallFinding> {
         (
             "they get no policy on the log",
             elsewhere(ObjectKind::Policy),
+        ),
+        (
+            "they get no policy on the values that move to",
+            secret_policies.iter().map(|key| key.bare_name()).collect(),
         ),
     ] {
         if !names.is_empty() {
@@ -277,6 +310,8 @@ pub fn omissions(usage: TableUsage) -> Vec<InstallFinding> {
     let omit = |key: &&FactKey| {
         let reason = if basic.contains(key) {
             format!("it would open your columns {own} of table {table}")
+        } else if secret_policies.contains(key) {
+            format!("it would open the values that move out of table {table}")
         } else {
             format!("it would let app roles write table {table}")
         };

@@ -6,6 +6,7 @@
 //! is *open* if it gets its openings, and *closed* if they are withheld to protect the
 //! application's own columns.
 
+use super::moved_columns::MOVED_COLUMNS;
 use crate::attachment::trigger_text::TriggerText;
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::facts::{FunctionHead, Grant, admits_app_role};
@@ -134,24 +135,48 @@ impl<'a> TableUsage<'a> {
 
     /// Returns the policies and grants that app roles get only while the table is open.
     pub fn openings(self) -> Vec<&'a FactKey> {
-        self.openings_with(self.writers())
+        let mut openings = self.openings_with(self.writers());
+        openings.extend(self.secret_policies());
+        openings
     }
 
-    /// Returns the openings without the functions that releases before 0.9.0 always granted, such
-    /// as `join_space`. Those change a membership or a goal, and expose no column.
+    /// Returns the table to which the module moves this table's secrets, such as `event_access` for
+    /// `events`.
+    pub fn secret_store(self) -> Option<&'static str> {
+        let moved = MOVED_COLUMNS
+            .iter()
+            .find(|moved| moved.table == self.table)?;
+        Some(moved.store)
+    }
+
+    /// Returns the app roles' policies on the table with this table's secrets.
+    pub fn secret_policies(self) -> Vec<&'a FactKey> {
+        let store = self.secret_store();
+        self.definition
+            .of_kind(ObjectKind::Policy)
+            .filter(|(key, text)| Some(key.relation.as_str()) == store && admits_app_role(text))
+            .map(|(key, _)| key)
+            .collect()
+    }
+
+    /// Checks whether the table had the column before its adoption.
+    pub fn had_column(self, name: &str) -> bool {
+        let column = FactKey::of(ObjectKind::Column, self.table, name);
+        self.before.get(&column).is_some()
+    }
+
+    /// Returns the openings without the policies on moved secrets, and without the functions that
+    /// releases before 0.9.0 always granted, such as `join_space`. Neither exposes a column of the
+    /// application.
     pub fn basic_openings(self) -> Vec<&'a FactKey> {
         self.openings_with(self.writers().filter(|writers| !writers.were_granted))
     }
 
     fn writers(self) -> Option<&'static Writers> {
-        let had_column = |name| {
-            let column = FactKey::of(ObjectKind::Column, self.table, name);
-            self.before.get(&column).is_some()
-        };
         WRITING.iter().find(|writers| {
             writers.table == self.table
                 && self.is_of_module(writers.module)
-                && writers.if_it_had.is_none_or(had_column)
+                && writers.if_it_had.is_none_or(|name| self.had_column(name))
         })
     }
 

@@ -12,6 +12,7 @@
 use super::statements;
 use crate::error;
 use crate::installer::adoption::adopt::{self, AdoptionState};
+use crate::installer::adoption::confirmation::RowCheck;
 use crate::installer::adoption::finding::{self, InstallFinding, refuse_obstacles};
 use crate::installer::adoption::superseded;
 use crate::installer::compare::comments::Comments;
@@ -90,7 +91,7 @@ impl ModuleChange {
             scope,
         } = goal;
 
-        let adoption = AdoptionState::of(schema, expected, &found);
+        let adoption = AdoptionState::of(schema, expected, &found, RowCheck::Locked);
         let mut findings = adoption.findings(module, schema, parts, expected, &found);
         findings.retain(|finding| scope.reports_on(&finding.key));
         let is_current = scope.is_upgrade && registry::is_of_this_release(module, schema, parts);
@@ -208,7 +209,9 @@ impl ModuleChange {
             record_objects(schema, ObjectOrigin::Module, record);
         }
         defaults::apply(module, schema, &self.found);
-        record_objects(schema, ObjectOrigin::Kept, &still_kept(goal));
+        let mut kept = still_kept(goal);
+        kept.facts.extend(self.adoption.former_policies.facts);
+        record_objects(schema, ObjectOrigin::Kept, &kept);
     }
 
     fn drop_obsolete(
@@ -258,7 +261,7 @@ fn still_kept(goal: Goal) -> SchemaDescription {
 }
 
 /// Returns the obsolete objects that still exist and can be dropped. Those that an adopted table
-/// had before the module stay.
+/// had before the module stay, and so do the policies that an upgrade leaves to the owner.
 fn obsolete(
     goal: Goal,
     ours: &SchemaDescription,
@@ -274,6 +277,7 @@ fn obsolete(
     obsolete.retain(|(key, definition)| {
         there.contains_key(key)
             && !theirs.contains_key(key)
+            && adoption.former_policies.get(key).is_none()
             && match key.kind {
                 ObjectKind::Default => {
                     DefaultFact::decode(definition).is_generated() && !has_column(key)

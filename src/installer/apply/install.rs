@@ -186,9 +186,11 @@ pub fn recorded_if_intact(
     parts: usize,
 ) -> Option<SchemaDescription> {
     // With `module_access` off, the recorded definition lacks the module's policies and grants for
-    // an adopted table. Do not use it if the option can affect any table.
-    let is_complete =
-        table_access::with_openings(&objects(schema, ObjectOrigin::Before)).is_empty();
+    // an adopted table. Do not use it if the option can affect any table. Confirming a table also
+    // adds policies to the other tables, even if it has none itself.
+    let before = objects(schema, ObjectOrigin::Before);
+    let is_complete = table_access::with_openings(&before).is_empty()
+        && before.of_kind(ObjectKind::Confirmation).next().is_none();
     if is_complete
         && registry::is_of_this_release(module, schema, parts)
         && registry::is_of_this_server(schema)

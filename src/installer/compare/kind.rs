@@ -8,6 +8,7 @@
 //! - `Schema`: records that the schema existed before its module.
 //! - `Superseded`: an object of the application that the module has replaced.
 //! - `Access`: a table's option `module_access`.
+//! - `Confirmation`: whether the owner has confirmed the rows of an adopted table.
 //! - `Comment`: the text of a COMMENT statement.
 
 macro_rules! kinds {
@@ -59,5 +60,6 @@ kinds! {
     Schema = "schema",
     Superseded = "superseded",
     Access = "access",
+    Confirmation = "confirmation",
     Comment = "comment",
 }

@@ -7,7 +7,7 @@
 //! module added to it.
 
 use super::kept_tables;
-use crate::installer::adoption::{adopt, dangers, superseded};
+use crate::installer::adoption::{adopt, confirmation, moved_columns, superseded};
 use crate::installer::apply::install::{install_parts, schema_exists, trial_definition};
 use crate::installer::apply::statements;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, describe};
@@ -110,9 +110,13 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
         if staying == 0 {
             registry::set_removed(schema);
             // Forget the adopted tables, but remember whether the application created the schema.
-            // A later call with `drop_data` must not drop `public`, for example.
+            // A later call with `drop_data` must not drop `public`, for example. Also remember the
+            // unconfirmed tables, so that a second installation does not trust the defaults that
+            // the first has written into their rows.
             let mut before = objects(schema, ObjectOrigin::Before);
-            before.facts.retain(|(key, _)| *key == FactKey::schema());
+            before
+                .facts
+                .retain(|(key, _)| *key == FactKey::schema() || confirmation::is_pending(key));
             record_objects(schema, ObjectOrigin::Before, &before);
         } else if !installed.is_removed {
             // The removed part may have replaced functions of an earlier part. Repair the remaining
@@ -166,7 +170,7 @@ fn drop_objects(schema: &str, own: &SchemaDescription, stays: &SchemaDescription
 
         // The installation moved secret values, such as `webhooks.secret`, from adopted tables to
         // tables of the module. Copy them back before those tables can be dropped.
-        for moved in dangers::MOVED_COLUMNS {
+        for moved in moved_columns::MOVED_COLUMNS {
             if adopted.contains(&moved.table)
                 && tables.iter().any(|(key, _)| key.relation == moved.store)
             {

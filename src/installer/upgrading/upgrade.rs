@@ -105,11 +105,15 @@ impl Upgrade {
         self.locks = locks.resolve(&self.schema);
     }
 
-    /// Acquires the plan's locks and upgrades this one schema. Runs no migration steps of features.
-    pub fn lock_and_run(self) {
+    /// Acquires the plan's locks, calls `first_change`, and upgrades this one schema. The plan is
+    /// made again if `first_change` alters a locked table. Runs no migration steps of features.
+    pub fn lock_and_run(self, first_change: impl FnOnce()) {
         let mut budget = LockBudget::of_caller();
         budget.lock(&self.locks);
-        budget.within(|| self.run());
+        budget.within(|| {
+            first_change();
+            self.run();
+        });
     }
 
     pub fn run(self) {

@@ -10,7 +10,7 @@ SELECT found.schema, 'warn', count(*)::numeric,
              unnest(ARRAY[format('if app roles may use all columns and functions of the closed table %s', closed.name),
                           format('SELECT community_core.set_option(%L, ''module_access'', ''on'')', closed.name)])
                  WITH ORDINALITY AS choice (part, place)
-        WHERE (o.schema, o.origin, o.kind) = (found.schema, 'before', 'access') AND o.name IN ('withheld', 'off')
+        WHERE (o.schema, o.origin, o.kind) = (found.schema, 'before', 'access') AND o.name IN ('withheld', 'off', 'trusted')
           AND EXISTS (SELECT FROM unnest(array_agg(found.fact)) AS reported (fact)
                       WHERE strpos(o.definition, 'function grant ' || reported.fact) > 0)) AS choices
 FROM (

@@ -14,7 +14,8 @@ FROM community_core.plan_module('forum') WHERE effect = 'warn';
 SELECT community_core.install_module(schema, part => CASE schema WHEN 'spaces' THEN 'spaces' END) FROM test.writers;
 CREATE TABLE test.while_closed AS
 SELECT *, test.callable(schema) AS of_members, test.callable(schema, 'service_role') AS of_server FROM test.writers;
-SELECT test.equal(string_agg(detail, '; '), NULL) FROM community_core.status()
+SELECT test.equal(string_agg(object, ' ' ORDER BY object), 'spaces.space_members tenancy.organization_members', 'only confirmations are due')
+FROM community_core.status()
 WHERE check_name IN ('grant', 'module_access', 'rules') AND level <> 'ok';
 
 SELECT community_core.set_option(schema || '.' || relation, 'module_access', 'on') FROM test.writers;

@@ -10,6 +10,7 @@ CREATE TABLE profiles (id uuid PRIMARY KEY, organization_id uuid, role text CHEC
 INSERT INTO profiles VALUES (test.id(1), test.id(1), 'admin'), (test.id(2), test.id(1), 'member'), (test.id(3), test.id(1), 'viewer');
 SELECT test.equal(count(*), 1) FROM community_core.plan_module('tenancy', 'My App') WHERE effect = 'warn' AND detail ~ 'anybody can get the role admin';
 SELECT community_core.install_module('tenancy', 'My App');
+SELECT community_core.set_option('profiles', 'module_access', 'trusted');
 
 CREATE VIEW test.writers AS
 SELECT array_agg(proname::text ORDER BY proname) AS names FROM pg_proc

@@ -1,0 +1,18 @@
+-- The tables whose rows decide who has access, and the functions that app roles may call although
+-- such a table is not confirmed. src/installer/adoption/confirmation.rs has the same two lists.
+CREATE TABLE test.authorizing AS
+SELECT module, unnest(names::text[]) AS name FROM (VALUES
+    ('founders', '{cohort_members, community_profiles, consent_preferences, directory_entries}'),
+    ('forum', '{resource_files}'),
+    ('tenancy', '{organization_invitations, organization_members, organizations, profiles}'),
+    ('linkup', '{auth_user_map, contact_exchange_choices, contact_exchanges, entitlements, linkup_invites, linkup_participants,
+                 linkups, region_memberships, subscriptions, users}'),
+    ('spaces', '{answers, assignments, bounties, direct_messages, event_coupons, event_ticket_types, event_tickets, event_waitlist,
+                 events, payout_accounts, posts, privilege_thresholds, reputation_aggregates, space_members, spaces,
+                 workshop_enrollments, workshops}')
+) AS listed (module, names);
+
+CREATE TABLE test.write_helpers (module, name) AS VALUES
+    ('linkup', 'current_user_id'), ('tenancy', 'current_organization_id'),
+    ('spaces', 'may_read_space'), ('spaces', 'may_write_in'), ('spaces', 'require_not_banned'),
+    ('spaces', 'require_open_thread'), ('spaces', 'require_privilege'), ('spaces', 'require_writer');
