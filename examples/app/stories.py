@@ -158,6 +158,7 @@ def tenancy_names_the_entry_that_a_superuser_changed(one, other):
     one.press("Tamper as a superuser")
     one.press("Verify")
     one.until(lambda: one.script("return document.querySelector('#faults.bad') !== null"), "the verifier names the entry")
+    assert one.script("return document.querySelectorAll('ol .bad').length") == 1, "one entry of the list is marked"
     one.picture("tenancy")
     other.open("/esi/tenancy")
     other.sees("You belong to no organization")
@@ -166,6 +167,7 @@ def tenancy_names_the_entry_that_a_superuser_changed(one, other):
 def status_is_a_page(one, other):
     one.open("/ada/status")
     one.sees("extension")
+    assert one.script("return document.querySelector('pre#doctor').innerText"), "the page has the report of doctor()"
 
 
 def a_member_downloads_her_data_and_leaves(one: Browser, other: Browser) -> None:
@@ -198,9 +200,10 @@ def a_member_downloads_her_data_and_leaves(one: Browser, other: Browser) -> None
 
 def pages_fit_a_phone(driver):
     phone = Browser(driver, 390, 800, dark=True)
-    for page in ("/", "/ada/founders", "/ada/spaces", "/ada/linkup", "/ada/tenancy", "/ada/account"):
+    for page in ("/", "/ada/founders", "/ada/spaces", "/ada/linkup", "/ada/tenancy", "/ada/account", "/ada/status"):
         phone.open(page)
         assert phone.script("return document.documentElement.scrollWidth <= window.innerWidth"), f"{page} is too wide"
+    assert phone.script("return doctor.scrollWidth <= doctor.clientWidth"), "the report of doctor() is too wide"
     phone.close()
 
 

@@ -13,13 +13,14 @@ struct Check {
     object: String,
     level: String,
     detail: String,
-    hint: String,
 }
 
 #[derive(Template)]
 #[template(path = "status.html")]
 struct StatusPage {
     seen: Seen,
+    /// The lines of `doctor()`.
+    report: Vec<String>,
     checks: Vec<Check>,
 }
 
@@ -30,7 +31,10 @@ pub struct Address {
 
 pub async fn status(State(app): State<App>, Path(Address { person }): Path<Address>) -> Page {
     let mut server = app.server().await?;
-    let sql = "SELECT check_name, object, level, coalesce(detail, ''), coalesce(hint, '') FROM community_core.status()
+    let lines = server.rows("SELECT community_core.doctor()", &[]).await?;
+    let report = lines.iter().map(|line| line.get(0)).collect();
+
+    let sql = "SELECT check_name, object, level, coalesce(detail, '') FROM community_core.status()
                ORDER BY level = 'ok', check_name, object";
     let rows = server.rows(sql, &[]).await?;
     let check = |row: &Row| Check {
@@ -38,12 +42,11 @@ pub async fn status(State(app): State<App>, Path(Address { person }): Path<Addre
         object: row.get(1),
         level: row.get(2),
         detail: row.get(3),
-        hint: row.get(4),
     };
     let checks = rows.iter().map(check).collect();
     let seen = server.finish().await?;
     let person = app.people.iter().find(|known| known.slug == person).cloned();
-    html(StatusPage { seen: Seen { person: person.unwrap_or(seen.person), ..seen }, checks })
+    html(StatusPage { seen: Seen { person: person.unwrap_or(seen.person), ..seen }, report, checks })
 }
 
 /// Does the recurring work every few seconds. A real server schedules the same call once a minute.

@@ -22,6 +22,7 @@ struct Month {
 }
 
 struct Entry {
+    id: String,
     action: String,
     table: String,
     who: String,
@@ -45,6 +46,12 @@ struct TenancyPage {
     entries: Vec<Entry>,
     /// The verifier's findings, once somebody asked for them.
     faults: Option<Vec<Fault>>,
+}
+
+impl TenancyPage {
+    fn is_tampered(&self, entry: &Entry) -> bool {
+        self.faults.iter().flatten().any(|fault| fault.entry == entry.id)
+    }
 }
 
 #[derive(Deserialize)]
@@ -74,13 +81,14 @@ pub async fn show(mut session: Session, State(app): State<App>, Query(options): 
     let rows = session
         .rows(
             "SELECT l.action, l.table_name, coalesce(p.full_name, l.role), to_char(l.created_at, 'DD Mon HH24:MI:SS'),
-                    coalesce(l.new_data, l.old_data) ->> CASE l.table_name WHEN 'revenue' THEN 'amount' ELSE 'name' END
+                    coalesce(l.new_data, l.old_data) ->> CASE l.table_name WHEN 'revenue' THEN 'amount' ELSE 'name' END, l.id::text
              FROM tenancy.audit_logs l LEFT JOIN tenancy.profiles p ON p.id = l.user_id
-             ORDER BY l.created_at DESC LIMIT 8",
+             ORDER BY l.created_at DESC, l.id LIMIT 8",
             &[],
         )
         .await?;
     let entry = |row: &Row| Entry {
+        id: row.get(5),
         action: row.get(0),
         table: row.get(1),
         who: row.get(2),
@@ -136,5 +144,5 @@ pub async fn tamper(State(app): State<App>, Path(Address { person }): Path<Addre
     server.rows(sql, &[]).await?;
     server.rows("ALTER TABLE tenancy.audit_logs ENABLE TRIGGER USER", &[]).await?;
     server.finish().await?;
-    back_to(person, "tenancy")
+    back_to(person, "tenancy?verify=true")
 }
