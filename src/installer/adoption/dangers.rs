@@ -189,7 +189,7 @@ impl NewAdoption<'_> {
         }
 
         Some(format!(
-            "table {table} gets {} {name}, and your writes that break it will fail: {definition}",
+            "table {table} gets {} {name}, and your writes that violate it will fail: {definition}",
             key.kind
         ))
     }
@@ -198,7 +198,7 @@ impl NewAdoption<'_> {
         let recount = |key: FactKey| {
             let rows = self.rows_with(&key, "<> 0")?;
             let detail = format!(
-                "column {} of table {} becomes a counter, so its values in {rows} rows give way to a recount",
+                "column {} of table {} becomes a counter, so its values in {rows} rows are replaced by a recount",
                 key.name, key.relation
             );
             Some(InstallEffect::Overwrite.of(&key, detail))

@@ -13,7 +13,7 @@ WITH access AS (
 )
 SELECT ARRAY(SELECT format('CREATE POLICY %1$s_as_before ON %2$I.%3$I FOR %1$s TO %4$s %5$s (true)', a.privilege, a.nspname, a.relname, a.roles,
                            CASE a.privilege WHEN 'insert' THEN 'WITH CHECK' ELSE 'USING' END) FROM access a),
-       format('row security applies from now on to the adopted tables of schema %I: %s', $1,
+       format('row-level security applies from now on to the adopted tables of schema %I: %s', $1,
               string_agg(quote_ident(t.name) || coalesce(' (' || kept.effects || ')', ''), ', ' ORDER BY t.name))
 FROM unnest($2) AS t (name)
 LEFT JOIN LATERAL (SELECT string_agg(format('%s keeps %s', a.roles, upper(a.privilege)), '; ' ORDER BY a.privilege) AS effects

@@ -283,7 +283,7 @@ pub fn omissions(usage: TableUsage) -> Vec<InstallFinding> {
         "table {table} has columns of your own ({own}), so app roles use it only as your own grants and policies allow"
     );
     for (consequence, names) in [
-        ("they need these rights to use", usage.dependents()),
+        ("they need these privileges to use", usage.dependents()),
         ("they cannot call", elsewhere(ObjectKind::FunctionGrant)),
         (
             "they get no policy on the log",

@@ -353,7 +353,9 @@ fn drop_schema(schema: &str) {
             if sql_error_code(&failure) != PgSqlErrorCode::ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST {
                 failure.rethrow();
             }
-            notice!("schema {name} stays: it holds objects that the module did not make");
+            notice!(
+                "schema {name} is not dropped, because it contains objects that the module did not create"
+            );
         }
     }
 }
