@@ -67,7 +67,6 @@ count() {
     esac
 }
 
-[ -z "${README_ONLY:-}" ] || ONLY='^(forum: like|spaces: post)$'
 rows=$(all_rows | awk -F '|' -v only="${ONLY:-.}" '$1 ~ only')
 [ -n "$rows" ] || { echo "everyday: no row matches ONLY=$ONLY" >&2; exit 2; }
 trap stop_cluster EXIT
