@@ -35,6 +35,16 @@ INSERT INTO orders VALUES (3, 3, 'Square');
 COMMIT;
 SELECT test.equal(test.logged('Cy Road Newcomer Square'), 'Newcomer Square', 'a reused id');
 
+-- After the call, one order loses its user, and another goes to a placeholder account.
+INSERT INTO "Users" VALUES (70, 'Gil'), (80, 'Ghost');
+INSERT INTO orders VALUES (70, 70, 'Mews'), (71, 70, 'Wharf'), (80, 80, 'Alley');
+BEGIN;
+SET LOCAL ROLE pg_monitor;
+SELECT erase_person('"Users"', '70');
+UPDATE orders SET street = '', user_id = CASE WHEN id > 70 THEN 80 END WHERE id >= 70;
+COMMIT;
+SELECT test.equal(test.logged('Gil Mews Wharf Alley'), 'Alley', 'detached rows');
+
 -- The 1,100 entries make the transaction spill its buffer.
 CREATE FUNCTION erase_old() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN PERFORM community_core.erase_audit_record('public.letters', OLD.id::text); RETURN NULL; END $$;

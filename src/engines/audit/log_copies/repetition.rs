@@ -13,6 +13,7 @@ use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::history::order;
 use crate::engines::audit::history::reader::HistoryReader;
+use crate::engines::audit::log::removal::postponed;
 use crate::engines::audit::log::sealing::unsealed;
 use crate::engines::audit::log::{Log, personal};
 use crate::engines::audit::reading::entry::LogEntry;
@@ -22,13 +23,53 @@ use crate::pg::catalog::{self, lookup};
 use crate::pg::limited::MemoryGrowth;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction;
+use crate::pg::transaction::deferred::{self, Stage};
 use pgrx::pg_sys::{Oid, TransactionId};
-use std::collections::{BTreeMap, HashSet};
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 const BYTES_PER_CALL: usize = 512;
 
+backend_state! {
+    static ERASED_ROWS: RefCell<ErasureCalls> = RefCell::default();
+}
+
+/// Makes the commit erase, as the current user, the entries that the transaction writes from now on
+/// about the rows with these primary keys.
+pub fn erase_rows_at_commit(table: Oid, keys: impl IntoIterator<Item = String>) {
+    let target = ErasureTarget::of(table);
+    for key in keys {
+        ERASED_ROWS.with_borrow_mut(|calls| calls.add(target.clone(), key));
+    }
+    deferred::at_commit(Stage::RepeatedRecords, || {
+        ERASED_ROWS.take().repeat(erase_later_entries)
+    });
+}
+
+/// Erases the entries that the transaction has written about the rows since their erasure.
+fn erase_later_entries(rows: &ErasedRows) {
+    let mut chosen = BTreeMap::new();
+    rows.each_with_later_entries(|key, later| {
+        // Stop where an INSERT, or an UPDATE of the primary key, gives the key to another row.
+        let own = later.into_iter().take_while(|entry| entry.existed);
+        let ids: BTreeSet<_> = own.map(|entry| entry.id).collect();
+        if !ids.is_empty() {
+            chosen.insert(key.clone(), ids);
+        }
+    });
+
+    if !chosen.is_empty()
+        && let Some(logged) = rows.target.logged()
+    {
+        if logged.defers_erasure() {
+            postponed::refuse(&logged.layout.log);
+        }
+        entries::erase(&logged, &chosen);
+    }
+}
+
 /// What calls must have in common to be repeated together.
-#[derive(PartialEq)]
+#[derive(Clone, PartialEq)]
 pub struct ErasureTarget {
     pub table: Oid,
     /// The table's log at the time of the call. `None` unless the table was audited as erasable.
