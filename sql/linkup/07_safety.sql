@@ -195,11 +195,11 @@ DECLARE
     earned  @schema@.safety_hold_state;
     ends_at timestamptz;
 BEGIN
-    -- Saving a strike with the same points and window must not renew a hold that staff cleared.
+    -- Saving a strike unchanged, or reducing it, must not renew a hold that staff cleared.
     -- JavaScript clients send the times back with a precision of milliseconds.
-    IF TG_OP = 'UPDATE' AND (OLD.user_id, OLD.points) = (NEW.user_id, NEW.points)
-       AND NEW.window_start BETWEEN OLD.window_start - interval '1 ms' AND OLD.window_start + interval '1 ms'
-       AND NEW.window_end BETWEEN OLD.window_end - interval '1 ms' AND OLD.window_end + interval '1 ms' THEN
+    IF TG_OP = 'UPDATE' AND NEW.user_id = OLD.user_id AND NEW.points <= OLD.points
+       AND NEW.window_start >= OLD.window_start - interval '1 ms'
+       AND NEW.window_end <= OLD.window_end + interval '1 ms' THEN
         RETURN NULL;
     END IF;
     -- Updates the user's row, so that concurrent strikes are added up one after the other. Under REPEATABLE READ, the

@@ -78,5 +78,7 @@ FROM test.saves WHERE role = 'service_role' AND saved = 0;
 -- Times that a client has cut to milliseconds are unchanged too, but more points renew the hold.
 UPDATE linkup.user_strikes SET window_start = date_trunc('milliseconds', window_start), window_end = date_trunc('milliseconds', window_end);
 SELECT test.holds(every(state = 'none'), 'the holds stay cleared') FROM linkup.safety_holds;
+UPDATE linkup.user_strikes SET points = 5, window_end = window_end - interval '1 second';
+SELECT test.holds(every(state = 'none'), 'a reduced strike renews no hold') FROM linkup.safety_holds;
 UPDATE linkup.user_strikes SET points = 7;
 SELECT test.holds(every(state = 'hard_hold'), 'more points renew the holds') FROM linkup.safety_holds;
