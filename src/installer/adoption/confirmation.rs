@@ -170,7 +170,7 @@ fn added_defaults(usage: TableUsage) -> Vec<String> {
     usage
         .columns()
         .iter()
-        .filter(|column| !usage.had_column(column))
+        .filter(|column| !usage.had_column(column) || missing_column(usage) == Some(column))
         .filter_map(with_default)
         .collect()
 }
