@@ -68,7 +68,7 @@ docs: setup ## write docs/reference from the catalogue of a database; CHECK=1 on
 upgrade: setup ## write the script of ALTER EXTENSION UPDATE from the last release; CHECK=1 only compares
 	@scripts/write-upgrades $(PG) $(if $(CHECK),--check)
 
-all: setup-build ## make a release build for the PostgreSQL of PG_CONFIG=/path/pg_config, and install nothing
+all: setup-build ## make a release build for the PostgreSQL of PG_CONFIG=/path/pg_config, without installing the extension
 	@rm -rf $(BUILT) $(BUILT).for
 	@scripts/build $(PG_CONFIG) $(BUILT)
 	@echo $(PG_CONFIG) >$(BUILT).for
