@@ -43,6 +43,9 @@ CREATE TABLE blog.events (LIKE events);
 CREATE FUNCTION blog."Least"() RETURNS int LANGUAGE sql RETURN 100;
 \set told `psql -XqAt -c "SET search_path = blog, public; CALL attach()" 2>&1`
 SELECT test.equal(:'told'::text, '', 'a caller that finds the same objects');
+CREATE SCHEMA extensions;
+\set told `psql -XqAt -c "SET search_path = public, extensions; CALL attach()" 2>&1`
+SELECT test.holds(:'told' ~ 'uses blog.events instead of public.events', 'a missing schema does not hide the wrong table');
 \set told `psql -XqAt -c "CALL attach()" 2>&1`
 SELECT test.holds(:'told' ~ 'trigger announce [^\n]* uses blog.events instead of public.events', :'told');
 SELECT test.holds(:'told' ~ 'function lib.is_valid[^\n]* uses blog."Least" instead of public."Least"', :'told');
