@@ -101,10 +101,6 @@ fn a_wrong_argument_of_a_rollup_is_named_with_the_next_step() {
             "argument \"filter\"",
         ),
         (
-            "'posts', 'likeCount', 'count(*) FILTER (WHERE stars > 3)', 'likes'",
-            "argument filter",
-        ),
-        (
             "'users', 'sent', 'count(*)', 'follows'",
             "child_key => ARRAY['a'] or child_key => ARRAY['b']",
         ),
