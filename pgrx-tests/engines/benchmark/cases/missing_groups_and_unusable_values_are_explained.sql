@@ -11,6 +11,9 @@ SELECT test.equal(regexp_count(:'said', 'NOTICE:  5 people have NULL in dimensio
 SELECT format('ALTER TABLE users ADD place text GENERATED ALWAYS AS (%s) STORED', substring(:'said', 'coalesce.*?\)')) \gexec
 \set said `:run "SELECT publish(dimensions => '{place}')"`
 SELECT test.equal(:'said', ''), test.equal(count(*), 1, 'rows for these people') FROM pay WHERE place = 'unknown';
+ALTER TABLE users ADD team_id int;
+\set said `:run "SELECT publish(dimensions => '{team_id}', dry_run => true)"`
+SELECT format('ALTER TABLE users ADD team text GENERATED ALWAYS AS (%s) STORED', substring(:'said', 'coalesce.*?\)')) \gexec
 
 CREATE TABLE answers AS
 SELECT n AS subject, 40 + n * 7 % 31 AS value, true AS consent, 'job ' || n % 3 AS job,

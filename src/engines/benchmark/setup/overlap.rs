@@ -6,10 +6,10 @@ use crate::attachment::{finding::Finding, fix::Fix, guard, table::Table};
 use crate::engines::benchmark::brackets::existing;
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
 use crate::error;
-use crate::pg::catalog::{self, columns, lookup};
+use crate::pg::catalog::{self, columns, defaults, lookup};
 use crate::pg::trees::column_origin::{self, ColumnOrigin};
 use pgrx::PgLogLevel;
-use pgrx::pg_sys::{Oid, panic::ErrorReport};
+use pgrx::pg_sys::{JSONBOID, JSONOID, Oid, panic::ErrorReport};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maps the qualified name of each benchmark or bracket view to the table columns of its value.
@@ -73,6 +73,24 @@ pub fn value_origins(name: &BenchmarkName) -> Option<BTreeSet<ColumnOrigin>> {
     Some(column_origin::of(source, value))
 }
 
+/// Adds the inputs of generated columns, such as `salary` for `yearly_salary`. JSON inputs are
+/// skipped, because one JSON column usually contains the answers to several questions.
+fn with_inputs(mut origins: BTreeSet<ColumnOrigin>) -> BTreeSet<ColumnOrigin> {
+    for (table, number) in origins.clone() {
+        let all = columns::all(table.into());
+        let Some(column) = all.iter().find(|column| column.number == number) else {
+            continue;
+        };
+        let inputs = defaults::inputs(table.into(), column);
+        for input in all.iter().filter(|column| inputs.contains(&column.name)) {
+            if ![JSONOID, JSONBOID].contains(&input.type_oid) {
+                origins.insert((table, input.number));
+            }
+        }
+    }
+    origins
+}
+
 fn owner_of(name: &BenchmarkName) -> Option<Oid> {
     lookup::owner(name.oid("benchmark")?)
 }
@@ -84,14 +102,14 @@ impl PublishedColumns {
             if owner_of(name) == Some(owner)
                 && let Some(origins) = value_origins(name)
             {
-                all.insert(name.view(), origins);
+                all.insert(name.view(), with_inputs(origins));
             }
         }
         for view in views.iter().filter(|view| view.owner == owner) {
             // Find `average` by its position, because the owner may have renamed it.
             if let [.., average, _median] = &columns::all(view.oid)[..] {
                 let origins = column_origin::of(view.oid, average.number);
-                all.insert(view.name.to_string(), origins);
+                all.insert(view.name.to_string(), with_inputs(origins));
             }
         }
         PublishedColumns(all)
