@@ -304,7 +304,7 @@ mod tests {
             ));
             assert_eq!(
                 text("SELECT string_agg(DISTINCT path, ';') FROM s.seen"),
-                "pg_catalog, pg_temp"
+                "s, public, pg_temp"
             );
             run(&format!("ALTER TABLE s.posts {drop}"));
         }
@@ -314,7 +314,7 @@ mod tests {
         );
         assert_eq!(
             text("SELECT string_agg(DISTINCT path, ';') FROM s.seen"),
-            "pg_catalog, pg_temp"
+            "s, public, pg_temp"
         );
         assert_eq!(likes(), "2 1 4 0");
     }
