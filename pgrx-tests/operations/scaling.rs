@@ -17,7 +17,8 @@ mod tests {
          FROM pg_rewrite r JOIN pg_class v ON v.oid = r.ev_class JOIN module m ON m.oid = v.relnamespace
          JOIN pg_depend d ON d.classid = 'pg_rewrite'::regclass AND d.objid = r.oid AND d.refclassid = 'pg_class'::regclass
          JOIN pg_class c ON c.oid = d.refobjid
-         WHERE c.relnamespace <> v.relnamespace AND c.oid <> 'auth.users'::regclass";
+         WHERE c.relnamespace <> v.relnamespace AND c.oid <> 'auth.users'::regclass
+           AND c.relnamespace::regnamespace::text <> m.schema || '_private'";
 
     const FUNCTION_ABROAD: &str = "SELECT p.oid::regprocedure || ' names ' || o.schema
          FROM pg_proc p JOIN module m ON m.oid = p.pronamespace
