@@ -17,7 +17,9 @@ INSERT INTO community_state.module_object SELECT schema, 'before', 90000 + row_n
 WITH withheld AS (
     DELETE FROM community_state.module_object
     WHERE origin = 'module' AND kind IN ('policy', 'grant', 'function grant') AND name !~ 'service_role'
-      AND ((schema, relation) IN (SELECT schema, relation FROM test.closed) OR schema = 'forum' AND relation ~ '^(download_resource|search_resources)\(')
+      AND ((schema, relation) IN (SELECT schema, relation FROM test.closed) OR schema = 'forum' AND relation ~ '^(download_resource|search_resources)\('
+           -- The log of a closed table has no policy for app roles either.
+           OR (schema, relation, kind) = ('spaces', 'audit_logs', 'policy'))
     RETURNING *)
 SELECT CASE kind WHEN 'policy' THEN format('DROP POLICY %I ON %I.%I', name, schema, relation)
        ELSE format('REVOKE ALL ON %s %I.%s FROM anon, authenticated', CASE kind WHEN 'grant' THEN 'TABLE' ELSE 'FUNCTION' END, schema, relation) END
