@@ -69,6 +69,9 @@ DELETE FROM seats WHERE score > 1;
 SELECT test.equal(size, 1, 'remaining seats'), test.equal(best, 1, 'their best score') FROM clubs;
 \connect
 SELECT test.equal(failure, NULL) FROM community_core.apply_retention_batch('clubs', 'delete_at', 10, now(), test.id(1));
+-- retention_due() only reads, so it gets no path and could not inline this function.
+DROP INDEX clubs_inlined_idx;
+\connect
 
 -- With public in the path, the operators of citext must not change which rows a policy deletes.
 SET search_path = public, "Our lib";
