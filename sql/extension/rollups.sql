@@ -48,7 +48,7 @@ The caller must own both tables. Clients that write to the child need no privile
 many stored values were replaced. Call the function again to repair or change the rollup.
 
 It warns about a missing index, another trigger that writes the column, and a function used by the parent that needs a search
-path. It also warns if the column has a unique index, has a foreign key without ON DELETE SET NULL or SET DEFAULT, or is an
+path. It also warns if the column has a unique index, has a foreign key that can block or cascade a deletion, or is an
 integer column that stores an average. Finally, it warns if rollups form a cycle of tables, if the parent's rollups
 differ in `at_commit`, or if a literal such as `'now'` or `'today'` becomes a fixed time.
 

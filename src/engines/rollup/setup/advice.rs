@@ -69,7 +69,7 @@ FROM pg_index WHERE indrelid = $1 AND $2 = ANY ((indkey::int2[])[:indnkeyatts - 
 /// index can make each change lock the parent FOR UPDATE, which can deadlock. A foreign key without
 /// ON DELETE SET NULL or SET DEFAULT, as on `last_comment_id`, rejects that comment's deletion or
 /// deletes the post too.
-pub fn warn_of_constraints(rollup: &Rollup, parent: Oid) {
+pub fn warn_of_constraints(rollup: &Rollup, child: Oid, parent: Oid) {
     let title = rollup.title();
     let arguments = [
         parent.into(),
@@ -77,6 +77,11 @@ pub fn warn_of_constraints(rollup: &Rollup, parent: Oid) {
     ];
 
     for key in constraints::declared_foreign_keys(Some(parent)) {
+        // Django's foreign keys are checked at the commit. By then, an immediate rollup has
+        // replaced the id of the deleted comment.
+        if key.defers_deletions && key.referenced == child && !rollup.at_commit {
+            continue;
+        }
         if key.on_delete != KeyAction::Reset && key.column_names().contains(&rollup.column) {
             let table = RelationName::of(key.referenced)
                 .unwrap_or_default()
