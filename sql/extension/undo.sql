@@ -46,7 +46,7 @@ Errors:
 - 42501: The caller lacks a privilege, or row-level security hides an entry or a row of the transaction.
 - 54000: The undo would need more than 4 GB of memory.
 - 55000: A column to write has changed since, a primary key is in use, newer rows reference a row to delete, or a trigger
-  changed a written value. The undo would restore a consent to a benchmark, or a yes in a mutual choice, or would break
+  changed a written value. The undo would restore a consent to group statistics, or a yes in a mutual choice, or would break
   a tree. `undo_changes` accepts a confirmation for these. The entry was erased,
   or a required value was erased, pruned or stored as a hash, or its column was converted or replaced. The table was truncated
   or had unaudited changes since. The transaction dropped a column, changed a GENERATED ALWAYS key, inserted into a table of
@@ -170,7 +170,7 @@ Errors:
 - 42501: The caller lacks a privilege, or row-level security hides the row or one of its entries.
 - 42703: `overrides` specifies an unknown column.
 - 55000: The version was erased, precedes unaudited changes, or lacks a required value. A trigger changed a written value. The
-  call would restore a consent to a benchmark, or a yes in a mutual choice. The table belongs to a module.
+  call would restore a consent to group statistics, or a yes in a mutual choice. The table belongs to a module.
   The write would break a tree, and `overrides` has neither `lft` nor `path`.
 
 Example:

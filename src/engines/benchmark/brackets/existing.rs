@@ -13,10 +13,11 @@ WITH caller AS (
 SELECT (SELECT ev_class FROM pg_rewrite WHERE (tableoid, oid) = (classid, objid)
         AND strpos(ev_action::text, ':ctename community_core_brackets ') > 0)
 FROM caller WHERE $1 IS NULL
-   OR (classid, objid) IN (SELECT classid, objid FROM pg_depend WHERE (refclassid, refobjid) = ('pg_class'::regclass, $1))";
+   OR (classid, objid) IN (SELECT classid, objid FROM pg_depend WHERE refclassid = 'pg_class'::regclass AND refobjid = ANY ($1))";
 
-/// Returns the bracket views that read `table`, or all of them for `None`.
-pub fn views(table: Option<Oid>) -> Vec<Table> {
-    let found = Snapshot::Latest.run(|| query::values(VIEWS, &[table.into()]));
+/// Returns the bracket views that read one of the `tables`, or all bracket views for `None`.
+pub fn views(tables: Option<&[Oid]>) -> Vec<Table> {
+    let tables = tables.map(<[Oid]>::to_vec);
+    let found = Snapshot::Latest.run(|| query::values(VIEWS, &[tables.into()]));
     found.into_iter().filter_map(Table::of).collect()
 }

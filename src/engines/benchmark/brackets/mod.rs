@@ -3,8 +3,10 @@
 //! them can learn that bracket, but nothing more exact. There are no triggers and no stored state.
 //!
 //! [`create`] checks the arguments, with the help of [`edges`], and fills in `people.sql` and
-//! `view.sql`. [`existing`] finds the views again.
+//! `view.sql`. [`existing`] finds the views again, and [`consent`] lets an undo check their
+//! consents.
 
+pub mod consent;
 pub mod create;
 mod edges;
 pub mod existing;

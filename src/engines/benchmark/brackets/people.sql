@@ -6,5 +6,7 @@ SELECT <inputs> <value>::numeric AS exact, width_bucket(<value>::numeric, <inner
             WHEN (<consent>) IS NOT TRUE THEN 'no consent'
             WHEN <value> IS NULL OR <value>::numeric = 'NaN' THEN 'no value'
             WHEN <value>::numeric BETWEEN <outer_edges> THEN 'included'
-            ELSE 'beyond the edges' END AS state
+            ELSE 'beyond the edges' END AS state,
+       -- consent.rs reads these two expressions from the stored view.
+       <id> AS subject, <consent> AS consent
 FROM <table> AS t

@@ -42,10 +42,8 @@ pub fn findings() -> Vec<Finding> {
 pub fn warn_of_benchmark(name: &BenchmarkName, watched: impl Iterator<Item = Oid>) {
     let benchmarks: Vec<_> = watched.flat_map(triggers::benchmarks_of).collect();
     let origins = value_origins(name).into_iter().flatten();
-    let views: Vec<_> = origins
-        .flat_map(|(table, _)| existing::views(Some(table.into())))
-        .collect();
-    warn(name, &benchmarks, &views);
+    let tables: Vec<_> = origins.map(|(table, _)| table.into()).collect();
+    warn(name, &benchmarks, &existing::views(Some(&tables)));
 }
 
 /// Compares a new bracket view with the benchmarks and bracket views that read its table. Others
@@ -56,7 +54,7 @@ pub fn warn_of_bracket_view(name: &BenchmarkName, table: Oid) {
         let inputs = benchmark.consent().map(|consent| consent.source_inputs);
         inputs.is_some_and(|inputs| inputs.relations().contains(&table))
     });
-    warn(name, &benchmarks, &existing::views(Some(table)));
+    warn(name, &benchmarks, &existing::views(Some(&[table])));
 }
 
 fn warn(name: &BenchmarkName, benchmarks: &[BenchmarkName], views: &[Table]) {
@@ -91,7 +89,8 @@ fn with_inputs(mut origins: BTreeSet<ColumnOrigin>) -> BTreeSet<ColumnOrigin> {
     origins
 }
 
-fn owner_of(name: &BenchmarkName) -> Option<Oid> {
+/// Unlike [`BenchmarkName::owner`], this acquires no lock, so it does not wait for a migration.
+pub fn owner_of(name: &BenchmarkName) -> Option<Oid> {
     lookup::owner(name.oid("benchmark")?)
 }
 

@@ -20,8 +20,8 @@ use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use crate::engines::audit::undo::writing::writer::UndoWriter;
 use crate::error::{self, undo as errors};
 use crate::pg::query::Snapshot;
-use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, HashMap, HashSet};
+use std::rc::Rc;
 
 /// Reviews the `changes` of a whole call, and returns the confirmation that they need. The row of a
 /// consent that cannot be confirmed is added to `staying` if `keep_later` allows it, and raises an
@@ -99,18 +99,16 @@ impl ConsentHistory {
         let is_harmless = changes
             .iter()
             .all(|one| one.effect == ConsentEffect::StillMissing);
+        // A benchmark's consent can also depend on tables that the undo has not written.
+        let attachments = writer.attachments.iter();
+        let others = attachments.filter_map(|one| one.spec.consent_rule(&one.table));
         let mut seen = HashSet::new();
-        for one in &writer.attachments {
-            if let Some(own) = one.spec.consent_rule(&one.table)
-                && own.feature == rule.feature
-                && seen.insert(one.table.oid)
-            {
-                let rows = changes
-                    .iter()
-                    .filter(|change| change.row.id.table == one.table.oid);
+        for own in others.map(Rc::new).chain([rule.clone()]) {
+            if own.feature == rule.feature && seen.insert(own.table) {
+                let rows = changes.iter().filter(|one| one.row.id.table == own.table);
                 let keys =
                     is_harmless.then(|| rows.filter_map(|one| one.row.key.clone()).collect());
-                history.read_table(one.table.oid, &own, keys.as_ref(), log);
+                history.read_table(&own, keys.as_ref(), log);
             }
         }
 
@@ -130,15 +128,14 @@ impl ConsentHistory {
 
     fn read_table(
         &mut self,
-        table: Oid,
         rule: &ConsentRule,
         keys: Option<&HashSet<String>>,
         log: &LogActivity,
     ) {
-        let target = UndoTarget::of(table, &Default::default(), &[]);
+        let target = UndoTarget::of(rule.table, &Default::default(), &[]);
         let mut incomplete = Vec::new();
         log.each_change(
-            table,
+            rule.table,
             &rule.inputs,
             keys,
             log.since,
