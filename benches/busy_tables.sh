@@ -11,7 +11,7 @@ cd "$(dirname "$0")/.."
 bin=$("${PG_CONFIG:?}" --bindir)
 rounds=${ROUNDS:-5} failed_calls=0 failed_clients=0
 trap stop_cluster EXIT
-start_cluster "$bin" fsync=off
+start_cluster "$bin"
 export PGDATABASE=bench PGOPTIONS='-c client_min_messages=error'
 sql() { "$bin/psql" -XAtq -v ON_ERROR_STOP=1 "$@"; }
 

@@ -67,6 +67,12 @@ done
 row 'update of 3 columns' 'plain log' 'k instructions' narrow 1.16
 row 'TPC-B' 'plain log' 'k instructions' tpcb 1.04
 
+# The audit guide's recipe for an IP address or a reason, applied to the same log.
+mv "$cluster/narrow.ours" "$cluster/without_details"
+sql -o /dev/null -f benches/load/audit_details.sql
+PGOPTIONS+=' -c request.audit_details={"ip":"192.0.2.1","reason":"Refund"}' count narrow ours "$update"
+report_rounds costs 'update with request details' 'the audited update' 'k instructions' "$cluster"/{narrow.ours,without_details}
+
 two="(ARRAY['00000000-0000-4000-8000-00000000000a', '00000000-0000-4000-8000-00000000000b']::uuid[])"
 turns=('\set event :turn / 2' '\set side :turn % 2')
 choose="INSERT INTO choices VALUES (:event, ${two}[1 + :side], ${two}[2 - :side], true)"
@@ -108,6 +114,7 @@ done
 [ "$(sql -c "SELECT count(*) FROM broken_guarantees('plain_counter')")" = 7 ] ||
     { echo 'costs: broken_guarantees() misjudges the simple row trigger' >&2; exit 2; }
 is_correct="SELECT (SELECT count(*) FROM ours_pair.matches) = (SELECT count(*) FROM plain_pair.matches)
+                   AND EXISTS (SELECT FROM ours_narrow_audit.audit_log WHERE details ~ 'Refund')
                    AND NOT EXISTS (SELECT FROM community_core.verify_audit())"
-[ "$(sql -c "$is_correct")" = t ] || { echo 'costs: matches are missing, or a log does not verify' >&2; exit 2; }
+[ "$(sql -c "$is_correct")" = t ] || { echo 'costs: matches or details are missing, or a log does not verify' >&2; exit 2; }
 exit "$failed"
