@@ -46,6 +46,9 @@ fn assert_opens_whole(version: &str, database: &Database, upgrade: &str) {
     if version == "0.2.0" {
         additions += WITHOUT_DEFAULTS;
     }
+    if texts(&mut client, "SELECT nspname::text FROM pg_namespace").contains(&"agency".to_owned()) {
+        additions += include_str!("adopted.sql");
+    }
     let fresh = Database::from_template(database.cluster, &additions, || {
         let fresh = Database::with_modules(database.cluster, "all");
         run(&mut fresh.connect(), &additions);

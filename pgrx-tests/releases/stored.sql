@@ -195,8 +195,22 @@ SELECT community_core.undeclare_personal_data('choir.voices', 'coach_id');
 ANALYZE choir_audit.audit_log;
 SELECT community_core.run_maintenance_task('analyze_log choir_audit.audit_log');
 
+-- A bracket view of an audited table, with a withdrawal that no undo may revert unasked.
+CREATE TABLE choir.tutors (id int PRIMARY KEY, rate int, city text, shares boolean);
+INSERT INTO choir.tutors SELECT n, 30 + n, 'city ' || n % 2, true FROM generate_series(1, 20) AS n;
+SELECT community_core.audit_tables(schema => 'choir');
+SELECT community_core.create_bracket_view('choir.rates', 'choir.tutors', 'id', 'rate', 'shares', '{30,40,50}', '{city}');
+UPDATE choir.tutors SET shares = false WHERE id = 1;
+
+-- A founder who has deleted her profile.
+DELETE FROM founders.community_profiles WHERE user_id = '00000000-0000-4000-8000-000000000002';
+
+\ir adopted.sql
+
 DO $$
 BEGIN
+    ASSERT EXISTS (TABLE founders_private.deleted_profiles), 'no deleted profile is stored';
+    ASSERT NOT EXISTS (SELECT FROM pg_policies WHERE schemaname = 'agency' AND 'authenticated' = ANY (roles)), 'no access is withheld';
     ASSERT EXISTS (SELECT FROM community_state.daily_check c WHERE c::text ~ 'OutsideRange'), 'no wrong total is stored';
     ASSERT EXISTS (SELECT FROM community_state.former_link WHERE link ? 'is_forgotten'), 'no forgotten link is stored';
     ASSERT EXISTS (SELECT FROM community_state.erasure WHERE keys @? '$[*].stamp'), 'no erasure has its time and table';
