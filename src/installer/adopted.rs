@@ -75,8 +75,9 @@ pub fn access(table: Oid) -> Option<Access> {
     }
 }
 
-/// Checks whether a table lacks the module's policies while the owner has yet to confirm a table.
-/// One that an earlier part of the module has opened keeps them.
+/// Checks whether the table `name` lacks the module's policies and grants while the owner has yet
+/// to confirm the rows of any adopted table in its schema. Returns false if the table already got
+/// them from a previously installed part of the module.
 fn is_closed_until_confirmed(name: &RelationName, before: &SchemaDescription) -> bool {
     let definition = &as_state_owner(|| objects(&name.schema, ObjectOrigin::Module));
     let usage = TableUsage {

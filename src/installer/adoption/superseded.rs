@@ -76,7 +76,9 @@ pub fn stays_on_closed_table(key: &FactKey, definition: &str, before: &SchemaDes
 /// Checks whether the superseded object is a policy of a closed table. All adopted tables are
 /// closed while the owner has yet to confirm the rows of one.
 fn is_on_closed_table(key: &FactKey, before: &SchemaDescription) -> bool {
-    // Linkup and tenancy have no parts to remove, so they define every table in `before`.
+    // Pass `before` in place of the module's definition, which `pending_tables` needs only to
+    // exclude the tables of removed parts. Superseded policies belong to the modules linkup and
+    // tenancy, which have no removable parts.
     let is_withholding = !confirmation::pending_tables(before, before).is_empty();
     let access = policy_table(key).and_then(|table| Access::recorded(before, table));
     access.is_some_and(|access| is_withholding || !access.is_open())

@@ -70,7 +70,7 @@ fn parts_of(objects: &[CatalogObject], defaults: ColumnDefaults) -> Vec<CatalogO
     let mut all = scan::dependencies_on(&wholes);
     all.retain(|one| match (one.dependent, one.kind) {
         ([DEFAULT, _], b'a') => defaults == ColumnDefaults::Evaluated,
-        // The expression of a generated column is an internal default.
+        // A generated column's expression is in `pg_attrdef` too, with an internal dependency.
         ([DEFAULT, _], b'i') | ([CONSTRAINT, _], b'a') => true,
         // An index. The caller has listed the partitions already.
         ([RELATION, relation], b'a') => !lookup::is_table(relation),

@@ -31,8 +31,9 @@ fn qualified(log: &Log, column: &Column) -> String {
     format!("{}.{}", log.name(), quote_ident(&column.name))
 }
 
-/// Inspects only logs that the extension created. The owner of any other log has chosen its list
-/// `erasable` with the columns in view.
+/// Reports log columns whose names suggest personal data, but that are not in the list `erasable`.
+/// Inspects only logs that the extension created, because the owner of any other log knew its
+/// columns when choosing that list.
 fn personal_columns(log: &Log) -> Vec<Finding> {
     if !stamps::is_default_log(log) {
         return Vec::new();
@@ -46,8 +47,9 @@ fn personal_columns(log: &Log) -> Vec<Finding> {
             && !accepted::columns(log.table, &table).contains(&column.name)
     });
 
-    // All columns get the same repair, because each call must repeat the whole list. They follow
-    // the actor directly, since a later uuid column would own the columns after it.
+    // All findings get the same repair, because `create_audit_log` needs the whole list `erasable`.
+    // Insert the new columns directly after its first item, the actor. At the end of
+    // `{user_id, admin_id}`, `client_ip` would be erased with the admin instead of the user.
     let mut erasable = log.spec.erasable.clone();
     erasable.splice(1..1, personal.iter().map(|column| column.name.clone()));
     let mut repair = String::new();

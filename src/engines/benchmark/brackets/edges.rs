@@ -29,7 +29,8 @@ pub struct Edges {
     /// An array of the limits between which a bracket's values are assumed to be spread. These are
     /// the edges, except that the integers from 40 to 59 cover 39.5 to 59.5.
     pub bounds: String,
-    /// The decimal places of the statistics, which give two digits of the narrowest bracket.
+    /// The decimal places to which the statistics are rounded, chosen so that the width of the
+    /// narrowest bracket has two significant digits: 0 for a width of 20, and -3 for 10,000.
     pub scale: i32,
     /// A bracket is wider than both a quarter of the whole range and half of its lower edge. This
     /// predicts inaccurate averages even while the table is empty.

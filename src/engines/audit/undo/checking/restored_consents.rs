@@ -95,7 +95,8 @@ impl ConsentHistory {
         let rule = &changes[0].rule;
         let mut history = ConsentHistory::default();
 
-        // Unless a consent was restored, only the undone entries matter, which an index finds.
+        // If no consent was restored, `review` only needs to know whether a person made the undone
+        // change themselves. Then search only the entries of the written rows, by their keys.
         let is_harmless = changes
             .iter()
             .all(|one| one.effect == ConsentEffect::StillMissing);

@@ -19,10 +19,12 @@ use std::collections::HashSet;
 #[derive(Default)]
 pub struct StayingRows {
     rows: HashSet<UndoRowId>,
-    /// The tables and referenced values, such as `{id: 7}`, that the undo does not delete.
+    /// The parent keys, each with its table, whose DELETE does not run, such as `{id: 7}` in
+    /// `orders`. The rows that reference them are not deleted either.
     undeleted: HashSet<(Oid, PackedRow)>,
-    /// The tables and referenced values that the undo does not restore. Another row may have taken
-    /// such a value, and must not get the children.
+    /// The parent keys, each with its table, that the undo does not restore. References to them are
+    /// not restored either: if a new order has taken the id 7, it must not receive the items of the
+    /// deleted order 7.
     unrestored: HashSet<(Oid, PackedRow)>,
     /// The matches that must not return, because one of their two choices stays.
     matches: HashSet<(Oid, PackedRow)>,
@@ -144,8 +146,9 @@ impl StayingRows {
         }
     }
 
-    /// If `write` belongs to a row of a mutual choice, keeps the match of its pair from returning.
-    /// `row` has the pair, which an UPDATE lacks.
+    /// If `write` belongs to the choices table of a mutual choice, such as `swipes`, prevents the
+    /// undo from reinserting the match of the two people. `row` supplies their ids, which the write
+    /// of an UPDATE may lack.
     fn add_choice(&mut self, writer: &UndoWriter, write: &UndoWrite, row: &PackedRow) {
         for source in writer.consent_sources_of(write) {
             let Some((table, columns)) = &source.rule.matches else {

@@ -40,9 +40,10 @@ impl ChangedTrees {
         }
     }
 
-    /// Returns a confirmation for each tree that the call has broken. Without a later change of its
-    /// structure and without rows that stay, the tree is only back in its former state, as after
-    /// undoing a repair. The log is read last, because it is usually much larger than the tree.
+    /// Returns a confirmation for each tree that was sound before the call and is broken now, if
+    /// another transaction has changed its structure or `keep_later` has left one of its rows
+    /// unchanged. Otherwise the undo has only restored a state that was already broken, as when it
+    /// undoes a repair. The log is read last, because it is usually much larger than the tree.
     pub fn confirmations(&self, log: &LogActivity, staying: &StayingRows) -> Vec<Confirmation> {
         let mut needed = Vec::new();
         for (tree, was_sound) in &self.0 {
