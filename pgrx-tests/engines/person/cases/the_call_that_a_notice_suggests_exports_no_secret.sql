@@ -10,3 +10,8 @@ SELECT test.equal(count(*), 2, 'rows exported'), test.holds(NOT bool_or(data ? '
 -- An `exclude` that names other columns does not silence the warning.
 \set said `psql -qXAt -c "SELECT community_core.declare_personal_data('members', 'id', exclude => '{invited_by}')" 2>&1`
 SELECT test.holds(:'said' ~ 'look like secrets: passwordHash', :'said');
+
+-- The notice says whose rows its call would reveal.
+CREATE TABLE posts (id int PRIMARY KEY, body text, updated_by_id bigint REFERENCES members);
+\set said `PGOPTIONS= psql -qXAt -c "SELECT FROM community_core.declare_people('members')" 2>&1`
+SELECT test.holds(:'said' ~ '"updated_by_id"[^\n]*\nDETAIL: [^\n]*other people''s', :'said');

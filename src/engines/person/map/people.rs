@@ -52,13 +52,19 @@ fn report_withheld(link: &Link, engines: &[&'static Engine]) {
         .filter(|withheld| *withheld != Withheld::Indirect)
         && !wording::is_hidden_from_person(link, engines)
     {
-        errors::rows_left_out(
+        let mut notice = errors::rows_left_out(
             &link.table.name.to_string(),
             &link.column.name,
             withheld.reason(),
             &link.call(true),
-        )
-        .report(PgLogLevel::NOTICE);
+        );
+        if matches!(withheld, Withheld::Acting | Withheld::Several) {
+            notice = notice.set_detail(
+                "Keep this default unless the person may see these rows, \
+                 which can contain other people's data.",
+            );
+        }
+        notice.report(PgLogLevel::NOTICE);
     }
 }
 
