@@ -1,16 +1,17 @@
 -- modules: none
 -- Only a bracket view reads the consent, so the table has no trigger of a benchmark.
 \ir ../offers.sql
-CREATE TABLE members (id int PRIMARY KEY, pay int, agreed boolean, active boolean) PARTITION BY RANGE (id);
+CREATE TABLE members (id int PRIMARY KEY, pay int, agreed boolean, enabled boolean,
+                      user_id int GENERATED ALWAYS AS (id) STORED) PARTITION BY RANGE (id);
 CREATE TABLE members_1 PARTITION OF members DEFAULT;
 CREATE TABLE guests (id int PRIMARY KEY, "User" uuid UNIQUE, pay int, settings jsonb,
                      shares boolean GENERATED ALWAYS AS (settings ? 'shares') STORED);
 INSERT INTO members SELECT n, 40 + n, true, true FROM generate_series(1, 6) n;
 INSERT INTO guests SELECT n, test.id(n), 40 + n, '{"shares": 1}' FROM generate_series(1, 3) n;
-SELECT create_bracket_view('pays', 'members', 'id', 'pay', 'agreed AND active', '{30,40,50}'),
+SELECT create_bracket_view('pays', 'members', 'id', 'pay', 'agreed AND enabled', '{30,40,50}'),
        create_bracket_view('fees', 'guests', 'User', 'pay', 'shares', '{30,40,50}');
 SELECT audit_tables();
-ALTER TABLE members RENAME active TO is_active;
+ALTER TABLE members RENAME enabled TO active;
 
 CALL mistake('1', 'UPDATE members_1 SET agreed = false WHERE id = 1');
 SELECT test.fails(undo(skip => '{check of 1 consents}'), '55000', 'consent to bracket view public.pays');
@@ -34,23 +35,6 @@ CALL mistake('job', $$UPDATE guests SET settings = '{}'$$);
 ALTER VIEW fees OWNER TO authenticated;
 SELECT test.equal(state, NULL) FROM refusal(undo());
 
--- In the model, a member consents again unless she was the actor or has changed her answer since.
+\ir ../consent_model.sql
 SELECT setseed(0.25);
-DO $$
-DECLARE
-    actor int;
-    changed int[];
-    wanted int[];
-BEGIN
-    FOR round IN 1 .. test.short_or_long(3, 50) LOOP
-        UPDATE members SET agreed = true, is_active = true;
-        actor := 1 + pick(8);
-        CALL mistake(actor::text, 'UPDATE members SET is_active = false');
-        changed := ARRAY(SELECT id FROM members WHERE pick(3) = 0 AND id > 2);
-        UPDATE members SET pay = pay + 1, agreed = id <> ALL (changed);
-        UPDATE members SET agreed = true WHERE pick(2) = 0;
-        wanted := ARRAY(SELECT id FROM members WHERE id <> ALL (changed) AND id <> actor ORDER BY 1);
-        EXECUTE undo('{members.*}', ARRAY[format('check of %s consents', cardinality(wanted))]);
-        PERFORM test.equal(ARRAY(SELECT id FROM members WHERE agreed AND is_active ORDER BY 1), wanted, 'round ' || round);
-    END LOOP;
-END $$;
+CALL undo_random_suspensions(test.short_or_long(3, 50));

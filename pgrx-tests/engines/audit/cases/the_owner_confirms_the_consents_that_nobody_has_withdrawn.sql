@@ -39,23 +39,6 @@ UPDATE members SET active = true;
 CALL mistake('102', 'UPDATE members SET agreed = false WHERE id = 2');
 SELECT test.equal(ARRAY[state, detail], '{55000, ""}', 'an own withdrawal gets no offer') FROM refusal(undo(skip => '{check of 1 consents}'));
 
--- In the model, a member consents again unless she was the actor or has changed her answer since.
+\ir ../consent_model.sql
 SELECT setseed(0.5);
-DO $$
-DECLARE
-    actor int;
-    changed int[];
-    wanted int[];
-BEGIN
-    FOR round IN 1 .. test.short_or_long(4, 100) LOOP
-        UPDATE members SET agreed = true, active = true;
-        actor := 101 + pick(8);
-        CALL mistake(actor::text, 'UPDATE members SET active = false WHERE pick(2) = 0', 'UPDATE members SET active = false');
-        changed := ARRAY(SELECT id FROM members WHERE pick(3) = 0);
-        UPDATE members SET pay = pay + 1, agreed = id <> ALL (changed);
-        UPDATE members SET agreed = true WHERE pick(2) = 0;
-        wanted := ARRAY(SELECT id FROM members WHERE id <> ALL (changed) AND user_id <> actor ORDER BY 1);
-        EXECUTE undo('{members.*}', ARRAY[format('check of %s consents', cardinality(wanted))]);
-        PERFORM test.equal(ARRAY(SELECT id FROM members WHERE agreed AND active ORDER BY 1), wanted, 'round ' || round);
-    END LOOP;
-END $$;
+CALL undo_random_suspensions(test.short_or_long(4, 100));
