@@ -70,7 +70,8 @@ row 'TPC-B' 'plain log' 'k instructions' tpcb 1.04
 # The audit guide's recipe for an IP address or a reason, applied to the same log.
 mv "$cluster/narrow.ours" "$cluster/without_details"
 sql -o /dev/null -f benches/load/audit_details.sql
-PGOPTIONS+=' -c request.audit_details={"ip":"192.0.2.1","reason":"Refund"}' count narrow ours "$update"
+PGOPTIONS+=' -c request.audit_details={"ip":"192.0.2.1","reason":"Refund"}' PROFILES=${PROFILES:+$PROFILES/details} \
+    count narrow ours "$update"
 report_rounds costs 'update with request details' 'the audited update' 'k instructions' "$cluster"/{narrow.ours,without_details}
 
 two="(ARRAY['00000000-0000-4000-8000-00000000000a', '00000000-0000-4000-8000-00000000000b']::uuid[])"
