@@ -37,7 +37,10 @@ CREATE PROCEDURE write_all(claim text) LANGUAGE sql AS $$
     DELETE FROM seats;
 $$;
 
-SELECT 'BEGIN', $$CALL write_all('before')$$, migration, format('CALL write_all(%L)', migration), 'ROLLBACK'
+-- The first writes are rolled back, because CREATE INDEX evaluates its function for recently deleted
+-- rows too. From PostgreSQL 17 on, it does so without the session's path.
+SELECT 'BEGIN', $$SAVEPOINT empty; CALL write_all('before'); ROLLBACK TO empty$$,
+       migration, format('CALL write_all(%L)', migration), 'ROLLBACK'
 FROM unnest(ARRAY[
     'ALTER TABLE clubs ADD CHECK (procedural(size) >= 0)',
     'ALTER TABLE clubs ADD CHECK (inlined(size) >= 0)',
