@@ -62,29 +62,3 @@ Errors: None.
 Example:
 SELECT community_core.consent_gated('benchmarks');
 $$;
-
--- The update from 0.9.0 grants is_anonymous_guest to PUBLIC, unless a DBA has revoked it from anon.
--- finalize.sql grants only new functions. Delete this block once that upgrade script is frozen.
-DO $$
-DECLARE
-    routine CONSTANT regproc := '@extschema@.is_anonymous_guest';
-    public_grant aclitem;
-    initial_grants aclitem[];
-BEGIN
-    SELECT pg_catalog.makeaclitem(0, p.proowner, 'EXECUTE', false), i.initprivs INTO public_grant, initial_grants
-    FROM pg_catalog.pg_proc p
-    JOIN pg_catalog.pg_init_privs i ON i.classoid = p.tableoid AND i.objoid = p.oid
-    WHERE p.oid = routine;
-    IF NOT FOUND OR public_grant = ANY (initial_grants) THEN
-        RETURN;
-    END IF;
-
-    IF pg_catalog.has_function_privilege('anon', routine, 'EXECUTE') THEN
-        GRANT EXECUTE ON FUNCTION @extschema@.is_anonymous_guest TO PUBLIC;
-    END IF;
-    -- That GRANT copies the application's own grants to pg_init_privs, and dumps would then omit
-    -- them. A skipped grant is listed too, so that a dump revokes it from the new installation.
-    UPDATE pg_catalog.pg_init_privs SET initprivs = initial_grants || public_grant
-    WHERE classoid = 'pg_catalog.pg_proc'::regclass AND objoid = routine;
-END
-$$;
