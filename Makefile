@@ -11,7 +11,7 @@ CHECK ?=
 SINCE ?= HEAD
 ROUNDS ?= 50
 BUILT = target/built
-SOURCES = src sql scripts .cargo Cargo.toml Cargo.lock community_core.control
+SOURCES = src sql scripts .cargo build.rs Cargo.toml Cargo.lock community_core.control
 
 .DEFAULT_GOAL := help
 .PHONY: help setup setup-build demo app screenshots clients check check-deep test test-all test-long coverage faults types docs upgrade all install package bench clean

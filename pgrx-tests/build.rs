@@ -36,7 +36,7 @@ fn main() {
     }
 }
 
-include!("../scripts/optional_things.rs");
+include!("support/optional_things.rs");
 
 fn extension_version() -> String {
     let manifest = std::fs::read_to_string("Cargo.toml").expect("Cargo.toml");

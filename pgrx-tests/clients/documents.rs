@@ -183,7 +183,7 @@ fn the_seed_fills_every_module_and_every_verifier_finds_nothing() {
 #[test]
 fn the_demo_begins_with_the_four_features_and_prints_no_empty_result() {
     let database = Database::bare(Cluster::shared());
-    let script = concat!(env!("CHECKOUT"), "/scripts/demo.sql");
+    let script = concat!(env!("CHECKOUT"), "/examples/demo.sql");
     let arguments = ["-qX", "-v", "ON_ERROR_STOP=1", "-f", script];
     let output = database.cluster.run("psql", &arguments, &[&database.name]);
     let printed = String::from_utf8_lossy(&output.stdout);

@@ -19,7 +19,8 @@ impl Repository {
     fn new() -> Repository {
         let folder = std::env::temp_dir().join(format!("community_core-{}", uuid::Uuid::new_v4()));
         std::fs::create_dir_all(folder.join("scripts")).expect("a folder");
-        std::fs::write(folder.join("scripts/release-checks.txt"), CHECKS).expect("the checks");
+        std::fs::create_dir_all(folder.join(".ci")).expect("a folder");
+        std::fs::write(folder.join(".ci/release-checks.txt"), CHECKS).expect("the checks");
         let repository = Repository(folder);
         let fill = r#"cp "$CHECKOUT/scripts/check-release" scripts && echo target >.gitignore"#;
         assert_eq!(

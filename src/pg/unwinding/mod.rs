@@ -4,7 +4,7 @@
 //! pgrx catches each ERROR of PostgreSQL, unwinds the Rust frames with a panic, and raises the
 //! ERROR again. In doing so, it drops most fields of the error ([`error_fields`]), and its
 //! destructors call PostgreSQL ([`destructors`]). pgrx has no hook for either. So
-//! `scripts/build.rs` passes `--wrap=f` to the linker for a few functions `f` of PostgreSQL. Each
+//! `build.rs` passes `--wrap=f` to the linker for a few functions `f` of PostgreSQL. Each
 //! call of `f` in this library then reaches `__wrap_f`, and `__real_f` is PostgreSQL's function.
 //! Callers need no changes.
 //!

@@ -6,7 +6,7 @@ const WRAPPED: &str = "
     RelationClose relation_close SPI_cursor_close SPI_finish";
 
 fn main() {
-    println!("cargo::rerun-if-changed=scripts/build.rs");
+    println!("cargo::rerun-if-changed=build.rs");
     if std::env::var_os("CARGO_FEATURE_EXTERNAL_SQL").is_none() {
         println!("cargo::rerun-if-changed=sql");
     }
@@ -26,4 +26,4 @@ fn main() {
     }
 }
 
-include!("optional_things.rs");
+include!("pgrx-tests/support/optional_things.rs");
