@@ -33,7 +33,7 @@ megabytes() {
         while grep -s RssAnon "/proc/$backend/status"; do sleep 0.02; done
     } | awk '$2 > most { most = $2 } END { print most / 1024 }'
 }
-sql -c "SET community_core.modules = 'none'" -c 'CREATE EXTENSION community_core' -f benches/audit.sql
+sql -c "SET community_core.modules = 'none'" -c 'CREATE EXTENSION community_core' -f benches/load/audit.sql
 
 # Each client updates rows of its own.
 for rival in plain chained laned; do

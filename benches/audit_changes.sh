@@ -18,7 +18,7 @@ export PGDATABASE=bench PGOPTIONS='-c client_min_messages=warning'
 PGOPTIONS+=' -c request.jwt.claims={"sub":"00000000-0000-4000-8000-000000000001"}'
 "$bin/createdb" bench
 sql() { "$bin/psql" -XAtq -v ON_ERROR_STOP=1 "$@"; }
-sql -c "SET community_core.modules = 'none'" -c 'CREATE EXTENSION community_core' -f benches/audit.sql
+sql -c "SET community_core.modules = 'none'" -c 'CREATE EXTENSION community_core' -f benches/load/audit.sql
 
 for _ in $(seq "$rounds"); do
     sql -c "CALL make_shaped_rivals($rows, 'wide')" -c 'CALL make_default_table()'

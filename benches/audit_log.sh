@@ -23,7 +23,7 @@ seconds() {
     sql -c CHECKPOINT -c 'SELECT extract(epoch FROM clock_timestamp()) AS began' -c "$1" \
         -c 'SELECT extract(epoch FROM clock_timestamp())' | awk 'NR == 1 { began = $1 } END { printf "%.4f\n", $1 - began }'
 }
-sql -c "SET community_core.modules = 'tenancy'" -c 'CREATE EXTENSION community_core' -v rows="$rows" -f benches/audit_log.sql
+sql -c "SET community_core.modules = 'tenancy'" -c 'CREATE EXTENSION community_core' -v rows="$rows" -f benches/load/audit_log.sql
 
 for _ in $(seq "$rounds"); do
     sql -c 'CALL make_tables()'

@@ -17,7 +17,7 @@ start_cluster "$bin" shared_buffers=512MB max_wal_size=8GB checkpoint_timeout=1h
 export PGDATABASE=postgres PGOPTIONS='-c client_min_messages=warning'
 PGOPTIONS+=' -c request.jwt.claims={"sub":"00000000-0000-4000-8000-000000000001"}'
 sql() { "$bin/psql" -XAtq -v ON_ERROR_STOP=1 "$@"; }
-sql -c "SET community_core.modules = 'none'" -c 'CREATE EXTENSION community_core' -f benches/audit.sql -f benches/audit_tables.sql
+sql -c "SET community_core.modules = 'none'" -c 'CREATE EXTENSION community_core' -f benches/load/audit.sql -f benches/load/audit_tables.sql
 set_context="SELECT set_config('community_core.audit_context', gen_random_uuid()::text, true)"
 
 # in_schema SCHEMA COMMAND ...

@@ -19,7 +19,7 @@ start_cluster "$bin" fsync=off shared_buffers=2GB work_mem=64MB maintenance_work
 export PGDATABASE=postgres PGOPTIONS='-c client_min_messages=warning'
 psql() { "$bin/psql" -X -q -v ON_ERROR_STOP=1 "$@"; }
 psql -c "SET community_core.modules = 'none'" -c 'CREATE EXTENSION community_core'
-psql -o /dev/null -v people="${PEOPLE:-1000000}" -v rounds="${ROUNDS:-3}" -v readme_only="${README_ONLY:-0}" -f benches/benchmark.sql
+psql -o /dev/null -v people="${PEOPLE:-1000000}" -v rounds="${ROUNDS:-3}" -v readme_only="${README_ONLY:-0}" -f benches/load/benchmark.sql
 
 # The samples of a work's side, in the order they were taken.
 samples() {

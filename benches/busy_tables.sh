@@ -17,7 +17,7 @@ sql() { "$bin/psql" -XAtq -v ON_ERROR_STOP=1 "$@"; }
 
 create_application() {
     sql -d postgres -c 'DROP DATABASE IF EXISTS bench WITH (FORCE)' -c 'CREATE DATABASE bench'
-    sql -f benches/busy_tables.sql
+    sql -f benches/load/busy_tables.sql
 }
 
 # Calls audit_tables(), and appends its milliseconds to a file, even if the call gives up.

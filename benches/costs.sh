@@ -26,7 +26,7 @@ for side in plain ours; do
     sql -c "CREATE SCHEMA ${side}_tpcb"
     in_schema "${side}_tpcb" "$bin/pgbench" -i -q 2>/dev/null
 done
-sql -o /dev/null -v rows=$rows -v people=$people -f benches/costs.sql
+sql -o /dev/null -v rows=$rows -v people=$people -f benches/load/costs.sql
 
 set_context="SELECT set_config('community_core.audit_context', gen_random_uuid()::text, true)"
 update="\\set id random(1, $rows)

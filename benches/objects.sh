@@ -16,7 +16,7 @@ start_cluster "$bin" autovacuum=off synchronous_commit=off client_min_messages=w
 psql() { "$bin/psql" -qXAt -v ON_ERROR_STOP=1 "$@"; }
 for database in plain engines few many; do
     "$bin/createdb" "$database"
-    psql -d "$database" -c "SET community_core.modules = 'none'" -c 'CREATE EXTENSION community_core' -f benches/objects.sql
+    psql -d "$database" -c "SET community_core.modules = 'none'" -c 'CREATE EXTENSION community_core' -f benches/load/objects.sql
 done
 psql -d plain -c "CALL make_readings('site', $partitions, false)" -c ANALYZE
 psql -d engines -c "CALL make_readings('site', $partitions, true)" -c ANALYZE

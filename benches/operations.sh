@@ -32,8 +32,8 @@ for size in small large; do
     [ $size = large ] && count=$rows || count=$((rows / 10))
     echo "loading $count rows into each table that status() and maintain() read" >&2
     psql -d postgres -c "CREATE DATABASE modules_$size TEMPLATE bench" -c "CREATE DATABASE own_$size"
-    psql -d modules_$size -v rows="$count" -f benches/operations.sql
-    psql -d own_$size -v rows="$count" -f benches/maintenance.sql
+    psql -d modules_$size -v rows="$count" -f benches/load/operations.sql
+    psql -d own_$size -v rows="$count" -f benches/load/maintenance.sql
 done
 
 status='SELECT * FROM community_core.status()'

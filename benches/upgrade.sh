@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures the longest wait of a request during the update from each release since 0.3.0, with 100,000 rows in each table
 # and with 10,000. The wait must not grow with the rows.
-# Also counts the deadlocks of each update under the load of benches/deadlocks.sh.
+# Also counts the deadlocks of each update under the load of pgrx-tests/requests/mixed_load.sql.
 # usage: benches/upgrade.sh        PG_CONFIG says which PostgreSQL; ROWS and ROUNDS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."

@@ -9,7 +9,7 @@ UNION SELECT table_name::regclass FROM community_core.retention_policies();
 SELECT format('ALTER TABLE %s DROP CONSTRAINT %I', name, conname)
 FROM filled JOIN pg_constraint ON conrelid = name AND contype IN ('c', 'x') \gexec
 
-\ir load/drop_indexes.sql
+\ir drop_indexes.sql
 SELECT format('INSERT INTO %s (%s) SELECT %s FROM (SELECT n, lpad(n::text, 32, ''0'')::uuid AS id FROM generate_series(1, %s) n OFFSET 0) numbered',
               name, string_agg(quote_ident(attname), ', '), string_agg(format('(%s)::%s', value, atttypid::regtype), ', '), :rows)
 FROM filled JOIN pg_attribute ON attrelid = name AND attnum > 0 AND attgenerated = '' AND attidentity = '' JOIN pg_type t ON t.oid = atttypid,
@@ -22,5 +22,5 @@ LATERAL (SELECT CASE
     WHEN typcategory IN ('B', 'N') THEN '1'
     ELSE 'n::text' END) AS chosen (value)
 WHERE value IS NOT NULL GROUP BY name \gexec
-\ir load/create_indexes.sql
+\ir create_indexes.sql
 VACUUM ANALYZE;

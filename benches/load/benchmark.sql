@@ -14,7 +14,7 @@ END $$;
     \quit
 \endif
 
-\ir load/scores.sql
+\ir scores.sql
 
 -- Scores that change between two refreshes.
 CREATE PROCEDURE change_scores(how_many integer) LANGUAGE sql AS $$
