@@ -77,6 +77,11 @@ fn pages() -> String {
     test("readme", &["README.md"])
         + &test_per_file(pages_with_sql("docs"))
         + &module("details", &test_per_file(pages_with_sql("docs/details")))
+        + &module("modules", &test_per_file(pages_with_sql("docs/modules")))
+        + &module(
+            "older",
+            &test_per_file(pages_with_sql("docs/older-releases")),
+        )
 }
 
 /// Includes malformed pages, whose tests then report the fault.
@@ -96,6 +101,8 @@ fn stored_pages() -> String {
         vec!["README.md".into()],
         pages_with_sql("docs"),
         pages_with_sql("docs/details"),
+        pages_with_sql("docs/modules"),
+        pages_with_sql("docs/older-releases"),
     ]
     .concat();
     let mut tested = Vec::from_iter(today.iter().flat_map(|page| blocks_of(page)));

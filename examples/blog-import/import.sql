@@ -1,5 +1,5 @@
 -- Copies a blog from the schema public into a space of the module in the schema spaces. Run it as the database's owner.
--- A repeated run adds what is new. docs/spaces-operations.md has the steps.
+-- A repeated run adds what is new. docs/modules/spaces-operations.md has the steps.
 BEGIN ISOLATION LEVEL READ COMMITTED;
 -- Fails, in place of skipping rows, if a policy hides some of the blog from this role.
 SET LOCAL row_security = off;

@@ -1,5 +1,5 @@
 -- Replaces the benchmark of a small founders site by statistics that use only the 20-point bracket
--- of each score. Read "Benchmarks" in docs/founders.md before you run this.
+-- of each score. Read "Benchmarks" in docs/modules/founders.md before you run this.
 REVOKE SELECT ON founders.irs_by_group FROM authenticated;
 
 CREATE VIEW public.readiness WITH (security_barrier) AS

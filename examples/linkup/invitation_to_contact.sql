@@ -1,6 +1,6 @@
 -- A LinkUp from invitation to contact, as an application's requests play it.
 -- Run it in a database with the module linkup:  psql -d mydb -f examples/linkup/invitation_to_contact.sql
--- docs/linkup.md explains each step.
+-- docs/modules/linkup.md explains each step.
 \set ON_ERROR_STOP on
 
 -- 1. Four people register.

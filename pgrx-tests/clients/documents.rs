@@ -1,4 +1,4 @@
-//! Runs README.md and every page of docs/ and docs/details/. `support/pages.rs` has the rules.
+//! Runs README.md and every page of docs/ but the reference. `support/pages.rs` has the rules.
 
 use crate::claims::support::cluster::{CREATE_EXTENSION, Cluster, Database};
 use crate::claims::support::pages::{blocks, run_blocks, run_guide};
@@ -9,7 +9,13 @@ const QUOTED: [&str; 6] = ["python", "rust", "ts", "ruby", "yaml", "pgsql"];
 
 fn pages() -> Vec<PathBuf> {
     let root = Path::new(env!("CHECKOUT"));
-    let folders = ["docs", "docs/details"].map(|folder| std::fs::read_dir(root.join(folder)));
+    let folders = [
+        "docs",
+        "docs/details",
+        "docs/modules",
+        "docs/older-releases",
+    ]
+    .map(|folder| std::fs::read_dir(root.join(folder)));
     let mut pages: Vec<PathBuf> = (folders.into_iter().flatten().flatten())
         .map(|entry| entry.expect("an entry").path())
         .filter(|path| path.extension().is_some_and(|extension| extension == "md"))
@@ -115,7 +121,7 @@ fn the_page_of_linkup_shows_its_workflow() {
         let path = Path::new(env!("CHECKOUT")).join(name);
         std::fs::read_to_string(path).expect(name)
     };
-    let page = read("docs/linkup.md");
+    let page = read("docs/modules/linkup.md");
     let (steps, _) = page.split_once("## Tasks of the server").expect("tasks");
     let shown: String = (blocks(steps).iter())
         .map(|block| block.sql.as_str())

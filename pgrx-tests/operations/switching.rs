@@ -5,7 +5,7 @@ use crate::claims::support::cluster::{Cluster, Database, sqlstate};
 use crate::claims::support::pages::blocks;
 
 const RUNBOOK: &str = include_str!("../../docs/runbook.md");
-const MODULES: &str = include_str!("../../docs/modules.md");
+const MODULES: &str = include_str!("../../docs/modules/overview.md");
 
 const APPLICATION: &str = r#"
 SET community_core.modules = 'none'; CREATE EXTENSION community_core; SET search_path = public, community_core;

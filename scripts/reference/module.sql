@@ -4,7 +4,7 @@
 
 \ir catalog.sql
 SELECT format(E'# Reference: %1$s\n\n<!-- Written by `make docs` from the catalogue. Change the comments in sql/%1$s/ instead. -->\n', :'schema');
-SELECT format(E'[The guide](../%s.md) explains how to use this module. Every table has row-level security enabled, with a policy that\nlets `service_role` do everything that its grants allow. All other policies are listed with their tables.\n', :'schema');
+SELECT format(E'[The guide](../modules/%s.md) explains how to use this module. Every table has row-level security enabled, with a policy that\nlets `service_role` do everything that its grants allow. All other policies are listed with their tables.\n', :'schema');
 SELECT :'topics' || E'\n';
 SELECT $$## Errors and examples
 
@@ -20,7 +20,7 @@ Each function lists its own errors. In addition, any function that writes can ra
 Each function lists the roles that can call it. Other roles get 42501. A setting such as `spaces_webhook_lease` has the prefix `community_core.`.
 
 Each example runs on [the rows below](#rows-of-the-examples), whose ids are in psql variables such as `:'ada'`. A line `-- As Ada:` stands for
-[the two settings](../connect.md) that make a request act as Ada. The service is the role `service_role`, and a guest is `anon`.
+[the two settings](../modules/connect.md) that make a request act as Ada. The service is the role `service_role`, and a guest is `anon`.
 $$;
 
 SELECT E'## Diagram\n\nTables with their keys.\n\n```mermaid\nerDiagram';

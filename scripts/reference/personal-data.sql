@@ -1,7 +1,7 @@
 -- Prints docs/reference/personal-data.md. Run it with psql -qXAt in a new database with all modules.
 SELECT $$# Personal data map
 
-`make docs` writes this page from the database. [The guide to accounts](../accounts.md) explains the export and the erasure.
+`make docs` writes this page from the database. [The guide to accounts](../modules/accounts.md) explains the export and the erasure.
 
 Each row describes a column in the modules that references a person. Columns in parentheses are covered by the same row.
 *Redacted* means that the person's names, addresses, numbers and id are replaced wherever they appear in the text.

@@ -1,4 +1,4 @@
-"""Parses the COMMENT of a routine, and renders it as Markdown. docs/contributing.md describes the form."""
+"""Parses the COMMENT of a routine, and renders it as Markdown. CONTRIBUTING.md describes the form."""
 
 import re
 from dataclasses import dataclass, field

@@ -1,4 +1,4 @@
--- Five figures about each completed goal. docs/forum.md defines them.
+-- Five figures about each completed goal. docs/modules/forum.md defines them.
 
 CREATE TABLE goal_metrics (
     id                   uuid        NOT NULL DEFAULT gen_random_uuid(),

@@ -1,4 +1,4 @@
--- The roles of docs/supabase.md. The rollback removes them from the cluster.
+-- The roles of docs/modules/supabase.md. The rollback removes them from the cluster.
 BEGIN;
 CREATE ROLE supabase_like_owner BYPASSRLS;
 CREATE ROLE supabase_like_auth;
