@@ -139,7 +139,7 @@ $$Lists the rows of an audited table that differ from their latest entry, or who
 It compares the columns that exist in both the row and the entry, and skips rows without entries. A missing row is not
 reported if a TRUNCATE, pruning or an erasure explains it, or if it is within the bounds of a detached or dropped partition.
 If those bounds were not logged, or the partition was removed before auditing last started, all missing rows whose latest
-entry predates the removal are ignored.
+entry predates the removal are ignored. The bounds are used only if the log's owner has the privileges of the table's owner.
 
 Arguments:
 - target: An audited table with a primary key.

@@ -191,7 +191,9 @@ Arguments:
 - names: The person's names.
 - contacts: The person's addresses, phone numbers and ids. A number with fewer than 7 digits is ignored.
 - kind: `shared` replaces only the given names and contacts. `own` also replaces every address and international number.
-  `record` is `shared` with case-insensitive names. `evidence` is `shared`, but the text keeps its substance.
+  `record` is `shared` with case-insensitive names. `evidence` is `shared`, but removes at most three names per string, and
+  retains a name that is the whole string or reads like a sentence. In lower case, it removes at most one name, and only if
+  that is less than half of the string.
 - mark: The replacement.
 
 Errors:

@@ -68,7 +68,7 @@ errors! {
         "audit log {log} cannot be paged, because its entries have neither a number nor a time",
         "Add a column created_at timestamptz DEFAULT now(), with an index.";
     unindexed_feed(log: &str, time: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-        "audit log {log} cannot be paged, because its key is no number and no index begins with {time}",
+        "audit log {log} cannot be paged, because its primary key is not a number and no index begins with {time}",
         "CREATE INDEX CONCURRENTLY ON {log} ({time})";
     empty_filter(argument: &str) ERRCODE_WARNING,
         "argument \"{argument}\" is an empty text, which matches only entries with an empty {argument}",
@@ -203,7 +203,7 @@ errors! {
         "the checkpoint is empty, so nothing can be compared with it",
         "Pass the text that community_core.audit_checkpoint returned.";
     wrong_time(table: &str, column: &str) ERRCODE_DATATYPE_MISMATCH,
-        "column {column} of {table} holds the time of each entry, and is no timestamptz",
+        "column {column} of {table} holds the time of each entry, and is not of type timestamptz",
         "Give it the type timestamptz.";
     newer_rows(table: &str) ERRCODE_T_R_SERIALIZATION_FAILURE,
         "could not seal table {table} because another transaction has changed its rows",

@@ -8,7 +8,7 @@ errors! {
         "{table} is an audit log, and its rows stay",
         "To delete old entries, set the log's retention period (option \"keep\") with community_core.set_option.";
     invalid_action(action: &str) ERRCODE_INVALID_PARAMETER_VALUE,
-        "action \"{action}\" does not exist or does not fit columns and summary",
+        "action \"{action}\" is unknown, or does not match the arguments \"columns\" and \"summary\"",
         "Use 'delete' without columns, 'null' with a list of columns, 'anonymize' with an object that maps columns to expressions, or 'summarize' with such an object and a summary table.";
     keep_nothing(keep: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "rows cannot be kept for \"{keep}\"",
@@ -32,7 +32,7 @@ errors! {
         "{log} does not belong to the owner of {table}",
         "Choose another log: create_retention_policy(…, log => 'name').";
     not_a_log(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-        "table {log} exists and is no log of retention",
+        "table {log} exists and is not a retention log",
         "Choose another log: create_retention_policy(…, log => 'name').";
     no_such_policy(table: &str, policy: &str) ERRCODE_UNDEFINED_OBJECT,
         "table {table} has no retention policy \"{policy}\"",

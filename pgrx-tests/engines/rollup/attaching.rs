@@ -280,7 +280,7 @@ mod tests {
         for (counter, message) in [
             (
                 "note",
-                "42804 | column \"note\" of s.other has type text and cannot hold the figure",
+                "42804 | column \"note\" of s.other has type text and cannot store the aggregate",
             ),
             (
                 "generated",

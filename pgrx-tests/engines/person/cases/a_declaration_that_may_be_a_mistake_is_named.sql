@@ -8,7 +8,7 @@ INSERT INTO users VALUES (1);
 \ir ../logged.sql
 SELECT declare_personal_data('prices', 'id', holds => 'nobody');
 \set said `psql -qXAt -c "SELECT community_core.declare_personal_data('profiles', 'age')" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING.*"age".*neither a foreign key', :'said');
+SELECT test.holds(:'said' ~ 'WARNING.*"age".*has no foreign key', :'said');
 SELECT test.equal(min(detail), 'public.profiles.age is declared as a person''s id, but does not look like one') FROM test.questions;
 SELECT declare_personal_data('profiles', 'age');
 SELECT test.equal(count(*), 0, 'questions after the declaration is repeated') FROM test.questions;

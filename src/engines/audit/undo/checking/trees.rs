@@ -24,7 +24,8 @@ use pgrx::pg_sys::Oid;
 pub struct ChangedTrees(Vec<(StoredTree, bool)>);
 
 impl ChangedTrees {
-    /// Call this before the planned writes of each transaction run.
+    /// Remembers each tree that `writer` will change, and whether it is sound now. Call it before
+    /// each transaction's writes.
     pub fn add(&mut self, writer: &UndoWriter) {
         for (index, writes) in by_table(&writer.writes) {
             let target = &writer.targets[index];
