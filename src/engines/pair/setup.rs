@@ -68,17 +68,37 @@ pub fn less(table: &Table, a: &str, b: &str) -> Option<String> {
     operators::less(table.column(a)?.base_type, table.column(b)?.base_type)
 }
 
+/// Checks for a partitioned table that cannot store a row yet.
+pub fn lacks_partitions(table: pg_sys::Oid) -> bool {
+    let mut tables = lookup::partitions(table).into_iter().chain([table]);
+    tables.all(lookup::is_partitioned)
+}
+
+/// Returns the conditions that the CHECKs of table $1 join with AND, without parentheses, and
+/// without the casts to `text` that PostgreSQL adds to `varchar` columns.
+const CHECKED_CONDITIONS: &str = r"
+SELECT regexp_split_to_table(regexp_replace(text, '[()]|::text', '', 'g'), ' AND ')
+FROM pg_constraint, pg_get_expr(conbin, conrelid) AS text
+WHERE conrelid = $1 AND contype = 'c' AND convalidated AND text !~ ' OR |\(NOT \('";
+
 /// Returns true if the table's constraints guarantee `a < b`. It asks the planner, which then
-/// proves that `WHERE NOT (a < b)` returns no rows. A partitioned table without partitions has no
-/// rows either, so it counts as ordered whatever its constraints are.
+/// proves that `WHERE NOT (a < b)` returns no rows. A table without partitions returns no rows
+/// whatever its constraints are, so there it reads the text of the CHECKs.
 pub fn is_ordered(table: &Table, a: &str, b: &str) -> bool {
     let Some(less) = less(table, a, b) else {
         return false;
     };
-
-    let table = &table.name;
     let a = quote_ident(a);
     let b = quote_ident(b);
+
+    if lacks_partitions(table.oid) {
+        let read = || query::values::<String>(CHECKED_CONDITIONS, &[table.oid.into()]);
+        let spellings = [format!("{a} {less} {b}"), format!("{b} > {a}")];
+        let conditions = Snapshot::Latest.run(read);
+        return conditions.iter().any(|one| spellings.contains(one));
+    }
+
+    let table = &table.name;
     let sql = format!("EXPLAIN (COSTS off) SELECT FROM {table} WHERE NOT ({a} {less} {b})");
     let plan: Vec<String> = with_settings(&[(c"constraint_exclusion", "on")], || {
         query::values(&sql, &[])
