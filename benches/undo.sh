@@ -2,7 +2,8 @@
 # Compares undoing one UPDATE with restore_row(), in a log that many tables share. A session's first
 # call, which finds empty caches, is measured separately from its later calls.
 # Also measures the check of a large tree, against a table whose columns have other names.
-# usage: benches/undo.sh        PG_CONFIG says which PostgreSQL; TABLES, NODES and ROUNDS scale it
+# And compares the revert of a bulk UPDATE, of which half the rows have changed since, with the full undo of such an UPDATE.
+# usage: benches/undo.sh        PG_CONFIG says which PostgreSQL; TABLES, NODES, ROWS and ROUNDS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=scripts/report.sh
@@ -10,7 +11,7 @@ cd "$(dirname "$0")/.."
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
-tables=${TABLES:-500} rounds=${ROUNDS:-5} nodes=${NODES:-100000}
+tables=${TABLES:-500} rounds=${ROUNDS:-5} nodes=${NODES:-100000} rows=${ROWS:-100000}
 trap stop_cluster EXIT
 start_cluster "$bin"
 export PGDATABASE=bench PGOPTIONS='-c client_min_messages=warning'
@@ -66,8 +67,33 @@ for table in plain bounds paths; do
     done | sql | awk '/^Time/ && seen++ { print $2 }' >"$cluster/tree.$table"
 done
 
+sql -o /dev/null -v rows="$rows" <<'SQL'
+CREATE TABLE whole (id int PRIMARY KEY, price int, name text);
+INSERT INTO whole SELECT n, 30, 'Lamp' FROM generate_series(1, :rows) n;
+CREATE TABLE half (LIKE whole INCLUDING ALL);
+INSERT INTO half TABLE whole;
+SELECT community_core.audit_tables();
+SELECT format('SET community_core.audit_context = %L; UPDATE %1$I SET price = 3', name) FROM unnest('{whole, half}'::text[]) name \gexec
+RESET community_core.audit_context;
+UPDATE half SET price = 4 WHERE id % 2 = 0;
+VACUUM ANALYZE;
+SQL
+
+# time_bulk NAME EXPECTED_ROWS CALL
+time_bulk() {
+    printf '%s\n' 'BEGIN;' '\timing on' "SELECT count(*) FROM community_core.$3;" '\timing off' 'ROLLBACK;' 'VACUUM;' |
+        PGOPTIONS='-c client_min_messages=error' sql >"$cluster/output"
+    grep -qx "$2" "$cluster/output"
+    awk '/^Time/ { print $2 }' "$cluster/output" >>"$cluster/bulk.$1"
+}
+for _ in $(seq "$rounds"); do
+    time_bulk undo "$rows" "undo_changes('whole', context => 'whole')"
+    time_bulk revert $((rows / 2)) "revert_changes('half', context => 'half', confirm => '{partial}') WHERE later_entry IS NOT NULL"
+done
+
 failed=0
 report_heading
+report_rounds undo "revert of $rows rows of which half stay" 'a full undo' ms "$cluster/bulk.revert" "$cluster/bulk.undo" '<= 2' || failed=1
 for call in first later; do
     report_rounds undo "one row among $tables tables with a note each, a session's $call call" restore_row ms \
         "$cluster/$call.undo" "$cluster/$call.restore" '<= 3' || failed=1

@@ -80,7 +80,7 @@ TABLE friendships;
 DELETE FROM accounts;
 \echo 'A DELETE without WHERE empties the table of accounts. One call reverts that transaction:'
 \set ECHO queries
-SELECT * FROM community_core.undo_transaction('accounts', entry => (
+SELECT * FROM community_core.revert_changes('accounts', entry => (
     SELECT entry FROM community_core.audit_feed('accounts') LIMIT 1)) \g /dev/null
 \set ECHO none
 TABLE accounts;

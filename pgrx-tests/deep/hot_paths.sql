@@ -40,6 +40,7 @@ SELECT test.equal(count(*), 401) FROM audit_table_at('replies', :'before');
 SELECT test.equal(audit_row_at('replies', '2', :'before') ->> 'points', '9');
 SELECT undo_transaction('topics', entry) FROM audit_history('topics', '3') WHERE operation = 'DELETE';
 SELECT test.equal(replies, 2) FROM topics WHERE id = 3;
+SELECT test.equal(min(outcome), 'already reverted') FROM audit_history('topics', '3'), revert_changes('topics', entry) WHERE operation = 'DELETE';
 
 INSERT INTO friendships VALUES ('bob', 'ada') RETURNING test.equal(a, 'ada');
 INSERT INTO choices VALUES (1, 7, 3, true), (1, 7, 4, true);

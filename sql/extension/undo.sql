@@ -16,21 +16,68 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE ROWS 10 SET search_path = pg_catalog, pg_te
     SELECT d.path, d.old_value, d.new_value FROM difference d WHERE d.descends IS NOT TRUE ORDER BY d.path
 $$;
 
+COMMENT ON FUNCTION revert_changes(regclass, text, text, boolean, text[]) IS
+$$Reverts a request or a transaction, keeps all later changes, and reports what stays.
+
+It decides each value alone, and each key of a `jsonb` object. A column that ends in `id` stays together with the columns that
+begin with the same word. An UPDATE omits only the columns of a constraint that it would violate. A restored row gets NULL for
+a missing parent only under ON DELETE SET NULL. If a row is not removed or not restored, neither are its children.
+A partial revert raises a warning. Privileges, rollups, bookkeeping columns and the other warnings are as in `undo_transaction`.
+
+Arguments:
+- target: The table that the request was about. If none of a transaction's changes to it can be reverted, the whole
+  transaction stays, and the same holds for the whole call. If rows were inserted or deleted there, only these count. Its inserted
+  rows and their descendants are removed even if another parent of theirs stays, such as a tag. Pass the audit log to disable
+  these rules.
+- entry: An `entry` of `audit_feed` or `audit_history`, which selects its transaction. Pass either `entry` or `context`.
+- context: A value of `community_core.audit_context`. Its transactions are reverted in all tables of the log, newest first.
+- dry_run: If true, the call writes, rolls back, and returns the same result as a real call. It needs no confirmation.
+- confirm: Must contain each value of the result's column `confirm_with`. An item that is not needed is ignored.
+
+Returns: For each changed row and transaction, a line for each reason why something stays, and a line for what is written. What
+stays comes first. `action` is `restore`, `remove` or `update`, and `columns` lists the columns that the line is about.
+`outcome` is `reverted`, `partly reverted`, `already reverted`, `changed since`, `deleted since`, `value taken`,
+`still referenced`, `parent missing`, `check violated`, `erased`, `consent`, `person`, `not audited`, `stays with parent` or
+`stays with transaction`. Later releases may add values. `later_entry`, `later_actor` and `later_context` describe the last
+entry that is responsible, as far as the caller may select it from the log. `confirm_with` is `partial` if the line's change
+stays, a count such as `11 consents` or `1 consent` if it restores a consent, or `tree public.pages` if that tree breaks.
+
+Errors:
+- 22001: An argument is too long.
+- 22004: `target`, `dry_run`, `confirm` or one of its elements is NULL.
+- 22023: The call has both `entry` and `context`, or neither. The entry or context is unknown, or the request did not change
+  `target`. An item of `confirm` is not a confirmation.
+- 42501: The caller lacks a privilege, or row-level security hides an entry or a row of the request.
+- 55000: A confirmation is missing. Something stays, and nothing else is left to revert. The context shares a transaction with
+  another context. A consent would be restored, and the caller does not own its table, or a rollup or trigger restores it. The
+  errors of `undo_transaction` that have no outcome apply too, such as those for a value that the log lacks.
+
+Example:
+SET community_core.audit_context = 'request 5f2c';
+BEGIN;
+DELETE FROM customers WHERE id = 42;
+COMMIT;
+RESET community_core.audit_context;
+SELECT table_name, key, action, outcome
+FROM community_core.revert_changes('customers', context => 'request 5f2c');
+$$;
+
 COMMENT ON FUNCTION undo_transaction(regclass, text) IS
 $$Undoes the changes that one transaction made to the tables of an audit log.
 
 It reverts the net change of each row, with the caller's privileges and under row-level security, and changes everything or
 nothing. Its writes are audited, so an undo can be undone. Their context is `undo of entry <entry>`, unless the session has
-set one. To preview an undo, roll it back. If later changes conflict with it, the error lists them, and `undo_changes` can
-undo the other changes.
+set one. To preview an undo, roll it back. If later changes conflict with it, the error lists them, and `revert_changes` can
+revert the other changes.
 
 Rollups and generated columns are recomputed, and identity keys get their former values. Bookkeeping columns, such as
-`updated_at` and `lock_version`, never cause a conflict. In a restored row, a column that was added since gets the value that
+`updated_at` and `lock_version`, never cause a conflict, and each UPDATE increases `lock_version`. In a restored row, a column that was added since gets the value that
 its migration gave to the other rows. The rows of a deleted and erased person are excluded, as are the rows that reference them.
 
 A warning counts the excluded rows. Other warnings report columns that may not be restored exactly, unaudited tables that
 reference a restored row, secrets that remain unchanged in updated rows, and other logs with entries of the transaction.
 It also warns if it keeps matches that the transaction created, or reverts a person's own change to a column that their consent reads.
+Further warnings report a restored `oid`, whose large object may be gone, and a tree that was already inconsistent.
 
 Arguments:
 - target: An audited table. The caller needs SELECT on its log, and the privileges for each write on each table.
@@ -47,7 +94,8 @@ Errors:
 - 54000: The undo would need more than 4 GB of memory.
 - 55000: A column to write has changed since, a primary key is in use, newer rows reference a row to delete, or a trigger
   changed a written value. The undo would restore a consent to group statistics, or a yes in a mutual choice, or would break
-  a tree. `undo_changes` accepts a confirmation for these. The entry was erased,
+  a tree. `revert_changes` and `undo_changes` accept a confirmation for these, unless a rollup or a trigger restores the consent.
+  The undo would overwrite a later withdrawal. The entry was erased,
   or a required value was erased, pruned or stored as a hash, or its column was converted or replaced. The table was truncated
   or had unaudited changes since. The transaction dropped a column, changed a GENERATED ALWAYS key, inserted into a table of
   people, wrote a table of a module, or inserted or updated a row without a primary key. The log lacks `transaction_id`. A
@@ -66,7 +114,8 @@ $$Undoes a transaction or a whole request, and can keep later values in the colu
 
 It follows the rules of `undo_transaction`. The DETAIL of a conflict lists all conflicts of that transaction. Its last line is
 `Arguments for undo_changes: ` and a JSON object with the arrays `keep_later` and `skip` that resolve them. A total that keeps its
-later value does not reflect the undo, so recount it. Each warning appears once in a call.
+later value does not reflect the undo, so recount it. Each warning appears once in a call. It warns if a column stays although
+it has not changed, or if rows stay while others are undone. `revert_changes` needs no list of columns, and is usually easier.
 The error of a foreign key or a unique index gets that line too. If the constraint is deferred, a warning has it.
 
 Restored consents and yeses need a confirmation by the table's owner. A broken tree (a nested set or materialized paths) needs

@@ -22,7 +22,7 @@ use crate::attachment::daily::DailyCheck;
 use crate::attachment::feature::{Engine, FeatureSpec};
 use crate::attachment::table::Table;
 use crate::attachment::{lost_rules, stored_rules};
-use crate::error::{self, required};
+use crate::error::required;
 use crate::pg::arguments::{Appended, Document, Regclass, Texts};
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::limited::{MB, NameList, Short};
@@ -33,9 +33,10 @@ use crate::pg::rows::jsonb_text::JsonbText;
 use audit::recording::leaks;
 use audit::recording::setup::{self, RecordingRequest};
 use audit::tables::selection::TablesRequest;
-use audit::undo::arguments::{MissingParents, UndoRequest, UndoSelection};
+use audit::undo::arguments::{UndoMode, UndoRequest, UndoSelection};
 use audit::undo::call::undo;
 use audit::undo::restore::{self, RestoreRequest};
+use audit::undo::revert;
 use person::map::link::Link;
 use person::spec::Role;
 use pgrx::prelude::*;
@@ -88,7 +89,7 @@ static NEW_RULES: DailyCheck = DailyCheck {
 };
 
 /// Applies the buffered updates of `at_commit` rollups now. Called before a DDL statement that
-/// could change their effect.
+/// could change their effect, and by an undo before it reads consents that may depend on them.
 pub fn apply_waiting_writes() {
     rollup::write::levels::flush_all();
 }
@@ -186,10 +187,14 @@ fn undo_transaction(
         selection: UndoSelection::Entry(&entry),
         keep_later: &[],
         skip: &[],
-        missing_parents: MissingParents::LeaveToConstraint,
+        mode: UndoMode::Transaction,
+        apply_waiting_writes,
     };
-    let rows = undo(&request, &all()).into_iter();
-    TableIterator::new(rows.map(|row| (row.table, row.key, row.operation)))
+    let rows = undo(&request, &all()).rows.into_iter();
+    TableIterator::new(rows.map(|row| {
+        let operation = row.written_operation();
+        (row.table, row.key, operation)
+    }))
 }
 
 #[pg_extern]
@@ -211,17 +216,71 @@ fn undo_changes(
     let _snapshot = Snapshot::PerQuery.enter();
     let request = UndoRequest {
         target: required(target, "target").oid(),
-        selection: match (&entry, &context) {
-            (Some(entry), None) => UndoSelection::Entry(entry),
-            (None, Some(context)) if !context.is_empty() => UndoSelection::Context(context),
-            _ => error::raise(error::undo::entry_or_context()),
-        },
+        selection: UndoSelection::of("undo_changes", entry.as_deref(), context.as_deref()),
         keep_later: &required(keep_later, "keep_later").0,
         skip: &required(skip, "skip").0,
-        missing_parents: MissingParents::Report,
+        mode: UndoMode::Changes,
+        apply_waiting_writes,
     };
-    let rows = undo(&request, &all()).into_iter();
-    TableIterator::new(rows.map(|row| (row.table, row.key, row.operation, row.kept)))
+    let rows = undo(&request, &all()).rows.into_iter();
+    TableIterator::new(rows.map(|row| {
+        let operation = row.written_operation();
+        (row.table, row.key, operation, row.kept)
+    }))
+}
+
+#[pg_extern]
+fn revert_changes(
+    target: Option<Regclass>,
+    entry: default!(Option<Short>, "NULL"),
+    context: default!(Option<Short>, "NULL"),
+    dry_run: default!(Option<bool>, "false"),
+    confirm: default!(Option<NameList>, "'{}'"),
+) -> TableIterator<
+    'static,
+    (
+        name!(table_name, String),
+        name!(key, Option<String>),
+        name!(action, &'static str),
+        name!(columns, Vec<String>),
+        name!(outcome, &'static str),
+        name!(later_entry, Option<String>),
+        name!(later_actor, Option<String>),
+        name!(later_context, Option<String>),
+        name!(confirm_with, Option<String>),
+    ),
+> {
+    let _snapshot = Snapshot::PerQuery.enter();
+    let request = UndoRequest {
+        target: required(target, "target").oid(),
+        selection: UndoSelection::of("revert_changes", entry.as_deref(), context.as_deref()),
+        keep_later: &[],
+        skip: &[],
+        mode: UndoMode::Revert,
+        apply_waiting_writes,
+    };
+    let confirmed = required(confirm, "confirm").0;
+    revert::require_known_confirmations(&confirmed);
+
+    let lines = if required(dry_run, "dry_run") {
+        revert::preview(&request, &all())
+    } else {
+        revert::revert(&request, &all(), &confirmed)
+    };
+    TableIterator::new(lines.into_iter().map(|line| {
+        let later = line.later.as_deref();
+        (
+            line.table,
+            line.key,
+            line.action,
+            line.columns,
+            line.outcome,
+            later.map(|entry| entry.id.clone()),
+            later.and_then(|entry| entry.actor.clone()),
+            later.and_then(|entry| entry.context.clone()),
+            line.confirm_with,
+        )
+    }))
 }
 
 #[pg_extern]
@@ -243,6 +302,7 @@ fn restore_row(
         } else {
             RowSide::New
         },
+        apply_waiting_writes,
     };
     JsonbText(restore::restore(&request, &all()))
 }

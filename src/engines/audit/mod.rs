@@ -400,5 +400,5 @@ extension_sql_file!(
 extension_sql_file!(
     "../../../sql/extension/undo.sql",
     name = "undo_comments",
-    requires = [undo_transaction, undo_changes, restore_row]
+    requires = [revert_changes, undo_transaction, undo_changes, restore_row]
 );

@@ -80,6 +80,38 @@ impl Snapshot {
     }
 }
 
+/// A moment in the current transaction. A query can be made to ignore the transaction's writes
+/// after it, as a long statement ignores those of the triggers that it fires.
+#[derive(Clone, Copy)]
+pub struct WriteMark(pg_sys::CommandId);
+
+impl WriteMark {
+    pub fn now() -> WriteMark {
+        // SAFETY: a transaction is running. After the increment, all earlier writes have a lower
+        // command id than the current one, and no later write has.
+        unsafe {
+            pg_sys::CommandCounterIncrement();
+            WriteMark(pg_sys::GetCurrentCommandId(false))
+        }
+    }
+
+    /// Runs `work` under the active snapshot, but without the transaction's writes after this mark.
+    pub fn hiding_later_writes<T>(self, work: impl FnOnce() -> T) -> T {
+        // SAFETY: an SQL function is running, so there is an active snapshot. Nothing else
+        // references the copy, which is the condition under which UpdateActiveSnapshotCommandId
+        // assigns this field. A snapshot shows only the transaction's commands below `curcid`.
+        unsafe {
+            pg_sys::PushCopiedSnapshot(pg_sys::GetActiveSnapshot());
+            (*pg_sys::GetActiveSnapshot()).curcid = self.0;
+        }
+        let _snapshot = SnapshotScope {
+            was_per_query: IS_PER_QUERY.replace(false),
+            has_pushed: true,
+        };
+        work()
+    }
+}
+
 /// Restores the previous mode when it is dropped.
 #[must_use]
 pub struct SnapshotScope {

@@ -40,10 +40,10 @@ public.jobs, rows 50, 51, 52, 53, 54, 55, 56, 57, 58, 59 and more: column "state
 public.jobs, rows 61, 62: it was deleted since, or has another key
 mail.jobs, row 70: its key is taken
 public."Boards", row 90: column "last.post" has changed since
-Arguments for undo_changes: {"keep_later":["Boards.last.post","Boards.topics","jobs.*"],"skip":["history","mail.jobs"]}')
+Arguments for undo_changes: {"keep_later":["Boards.last.post","Boards.topics","jobs.*","mail.jobs.*"],"skip":["history"]}')
 FROM unnest(ARRAY[:'undo', format(:'call', '{}', '{}')]) statement;
 SELECT test.equal(conflicts(format(:'call', '{Boards.last.post, Boards.topics}', '{history, jobs}')), 'mail.jobs, row 70: its key is taken
-Arguments for undo_changes: {"keep_later":["Boards.last.post","Boards.topics"],"skip":["history","jobs","mail.jobs"]}');
+Arguments for undo_changes: {"keep_later":["Boards.last.post","Boards.topics","mail.jobs.*"],"skip":["history","jobs"]}');
 
 SELECT test.fails(format(:'call', keep_later, skip), state) FROM (VALUES
     ('{boards.topics}', '{}', '42703'), ('{Boards.topic}', '{}', '42703'), ('{topics}', '{}', '42703'), ('{Boards.id}', '{}', '22023'),

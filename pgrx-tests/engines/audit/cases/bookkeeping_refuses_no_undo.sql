@@ -10,12 +10,12 @@ SELECT undo() AS creation \gset
 \set save 'UPDATE items SET "lastModifiedDate" = "lastModifiedDate" + ''1 day'', lock_version = lock_version + 1'
 :save, price = 3;
 SELECT undo() \gexec
-SELECT test.holds((price, "lastModifiedDate", lock_version) = (30, '2020-01-01', 0), 'unchanged since, it returns') FROM items;
+SELECT test.holds((price, "lastModifiedDate", lock_version) = (30, '2020-01-01', 2), 'an unchanged time returns, and no version is used twice') FROM items;
 :save, price = 3;
 SELECT undo() \gset
 :save, stock = 4;
 :undo;
-SELECT test.holds((price, stock, lock_version) = (30, 4, 3) AND "lastModifiedDate" > '2021-01-01', 'changed since, it moves on') FROM items;
+SELECT test.holds((price, stock, lock_version) = (30, 4, 5) AND "lastModifiedDate" > '2021-01-01', 'changed since, it moves on') FROM items;
 
 UPDATE items SET version = 1;
 SELECT undo() \gset

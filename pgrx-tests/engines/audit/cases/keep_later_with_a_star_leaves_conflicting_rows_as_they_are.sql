@@ -70,5 +70,5 @@ SELECT test.equal(staying(undo('{seats.*}')), '{seats 1}');
 
 CALL mistake('job', 'UPDATE seats SET star = 1');
 UPDATE seats SET id = 13 WHERE id = 12;
-SELECT test.equal(offer, 'Arguments {"keep_later":[],"skip":["seats"]}', 'a row with another key gets no offer to stay') FROM refusal(undo());
+SELECT test.equal(offer, 'Arguments {"keep_later":["seats.*"],"skip":[]}', 'a row with another key can stay too') FROM refusal(undo());
 SELECT test.equal(staying(undo('{seats.*}')), '{seats 12}');

@@ -44,7 +44,7 @@ SELECT test.equal(undone('close', '{notes, public.tickets}'), '1, 10, 2 UPDATE, 
 
 CALL request('moved', $$UPDATE tickets SET state = 'closed' WHERE id = 3$$);
 CALL request('', 'UPDATE tickets SET id = 33 WHERE id = 3', 'INSERT INTO tickets VALUES (3)', 'DELETE FROM tickets WHERE id = 3');
-SELECT test.equal(offered('moved'), '{"keep_later":[],"skip":["tickets"]}', 'the DELETE was that of another row');
+SELECT test.equal(offered('moved'), '{"keep_later":["tickets.*"],"skip":[]}', 'the DELETE was that of another row');
 DELETE FROM tickets WHERE id = 33;
 SELECT test.equal(undone('moved', '{tickets}'), '3');
 
@@ -67,7 +67,7 @@ SELECT test.equal(undone('mention', '{calls.ticket_id, tickets}'), '7, 70 INSERT
 -- This table is named like a column. Its entries also spell their key differently from their values.
 CALL request('dotted', $$INSERT INTO "tickets.state" VALUES ('2020-01-01 00:00+00')$$);
 DELETE FROM "tickets.state";
-SELECT test.equal(offered('dotted', '{tickets.state}'), '{"keep_later":["tickets.state"],"skip":["tickets.state"]}');
+SELECT test.equal(offered('dotted', '{tickets.state}'), '{"keep_later":["tickets.state","tickets.state.*"],"skip":[]}');
 ALTER TABLE "tickets.state" RENAME TO days;
 SELECT test.equal(undone('dotted', '{days}'), '2020-01-01T00:00:00+00:00');
 
@@ -78,7 +78,7 @@ CREATE TABLE seats (hall text, number int, PRIMARY KEY (hall, number));
 SELECT create_audit_log('journal'), audit_changes('seats', 'journal');
 CALL request('seat', $$INSERT INTO seats VALUES ('a', 1)$$);
 CALL request('', 'UPDATE seats SET number = 2', $$INSERT INTO seats VALUES ('a', 1)$$, 'DELETE FROM seats WHERE number = 1');
-SELECT test.equal(offered('seat', '{}', 'seats'), '{"keep_later":[],"skip":["seats"]}');
+SELECT test.equal(offered('seat', '{}', 'seats'), '{"keep_later":["seats.*"],"skip":[]}');
 DELETE FROM seats;
 ALTER TABLE seats RENAME number TO place;
 SELECT test.equal(undone('seat', '{seats}', 'seats'), '["a", 1]');
@@ -87,7 +87,7 @@ RESET ROLE;
 DELETE FROM tickets WHERE id = 8;
 CALL request('unlogged', 'INSERT INTO tickets VALUES (8)');
 CALL request('', 'SET LOCAL session_replication_role = replica; DELETE FROM tickets WHERE id = 8');
-SELECT test.equal(offered('unlogged'), '{"keep_later":[],"skip":["tickets"]}', 'the log has only an earlier DELETE');
+SELECT test.equal(offered('unlogged'), '{"keep_later":["tickets.*"],"skip":[]}', 'the log has only an earlier DELETE');
 
 -- In the long form, this DELETE writes bulk entries.
 CREATE TABLE readings AS SELECT generate_series(1, test.short_or_long(2, 100002)) AS id, 0 AS value;

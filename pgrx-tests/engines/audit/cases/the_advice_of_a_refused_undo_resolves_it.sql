@@ -26,7 +26,7 @@ INSERT INTO revisions VALUES (71);
 SELECT test.fails(undo(), '55000', 'gained rows of public.revisions that refer to it If (?!.*later transactions)');
 SELECT test.equal(conflicts(undo()),
 'public."Post", row 71: it has gained rows of public.revisions that refer to it, and that table is not audited
-Arguments for undo_changes: {"keep_later":[],"skip":["Post"]}');
+Arguments for undo_changes: {"keep_later":["Post.*"],"skip":[]}');
 DELETE FROM revisions;
 SELECT undo() \gexec
 

@@ -86,11 +86,11 @@ impl KeyReader {
 
     pub fn read(&self, text: &str) -> RowKey {
         let texts = self.split(text);
-        if let Some((id, value)) = self.read_plain(text) {
+        if let Some((id, values)) = self.read_plain(&texts) {
             return RowKey {
                 texts,
                 ids: vec![id],
-                values: vec![value],
+                values,
             };
         }
 
@@ -113,26 +113,22 @@ impl KeyReader {
         RowKey { texts, ids, values }
     }
 
-    /// Converts a single `integer`, `bigint`, `uuid` or short `text` key without a query. Returns
-    /// its text and its JSON value, or `None` if SQL has to convert it.
-    fn read_plain(&self, text: &str) -> Option<(String, Value)> {
-        let [column] = &self.columns[..] else {
-            return None;
-        };
-        let number: i64 = match column.type_oid {
-            pg_sys::INT4OID => text.parse::<i32>().ok()?.into(),
-            pg_sys::INT8OID => text.parse().ok()?,
-            pg_sys::UUIDOID => {
-                claims::uuid(text)?;
-                let id = text.to_ascii_lowercase();
-                return Some((id.clone(), id.into()));
+    /// Converts a short key of `integer`, `bigint`, `uuid` and `text` columns without a query.
+    /// Returns its text and its JSON values, or `None` if SQL has to convert it.
+    fn read_plain(&self, texts: &[String]) -> Option<(String, Vec<Value>)> {
+        let convert = |(column, text): (&Column, &String)| -> Option<Value> {
+            match column.type_oid {
+                pg_sys::INT4OID => Some(text.parse::<i32>().ok()?.into()),
+                pg_sys::INT8OID => Some(text.parse::<i64>().ok()?.into()),
+                pg_sys::UUIDOID => claims::uuid(text).map(|_| text.to_ascii_lowercase().into()),
+                pg_sys::TEXTOID => Some(text.as_str().into()),
+                _ => None,
             }
-            pg_sys::TEXTOID if text.len() <= HASH_LENGTH as usize => {
-                return Some((text.to_owned(), text.into()));
-            }
-            _ => return None,
         };
-        Some((number.to_string(), number.into()))
+        let values: Option<Vec<_>> = self.columns.iter().zip(texts).map(convert).collect();
+        let values = values?;
+        let id = text_of(&values.iter().map(Value::to_string).collect::<Vec<_>>());
+        (id.len() <= HASH_LENGTH as usize).then_some((id, values))
     }
 
     fn split(&self, text: &str) -> Vec<String> {

@@ -7,15 +7,18 @@
 
 use super::conflicts::Conflicts;
 use super::orphans::{self, Orphan};
+use super::staying::StayingRows;
 use crate::engines::audit::reading::key;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::undo::arguments::UndoArguments;
+use crate::engines::audit::undo::planning::stay::Stay;
+use crate::engines::audit::undo::planning::target::UndoRowId;
 use crate::engines::audit::undo::planning::write::UndoWrite;
-use crate::engines::audit::undo::reading::{entries, packed_row::PackedRow};
+use crate::engines::audit::undo::reading::entries;
 use crate::engines::audit::undo::transaction::Undo;
 use crate::engines::audit::undo::writing::writer::UndoWriter;
 use crate::pg::catalog::triggers;
-use pgrx::pg_sys::{Oid, TRIGGER_TYPE_UPDATE};
+use pgrx::pg_sys::TRIGGER_TYPE_UPDATE;
 use std::collections::{HashMap, HashSet};
 
 /// A foreign key column that is NULL in place of its logged value.
@@ -24,11 +27,15 @@ struct ClearedColumn {
     logged: String,
     /// Reports the reference to the deleted row, in case no older transaction replaces it.
     conflict: Conflicts,
+    /// A revert keeps the column instead of reporting that conflict.
+    stay: Stay,
+    /// The transaction that wrote the logged value has been reached.
+    is_expected: bool,
 }
 
 /// The cleared columns, by the table and primary key of their row.
 #[derive(Default)]
-pub struct InterimReferences(HashMap<(Oid, PackedRow), Vec<ClearedColumn>>);
+pub struct InterimReferences(HashMap<UndoRowId, Vec<ClearedColumn>>);
 
 impl InterimReferences {
     /// Makes each planned UPDATE write NULL instead of a reference to a row that the request
@@ -51,9 +58,11 @@ impl InterimReferences {
                 name: name.clone(),
                 logged: write.wanted.get(name).unwrap_or("null").to_owned(),
                 conflict: Conflicts::default(),
+                stay: orphan.stay.clone(),
+                is_expected: false,
             };
             orphan.add_conflict(target, write, &mut cleared.conflict);
-            let row = (target.table.oid, target.key_of(&write.wanted));
+            let row = target.id_of(&write.wanted);
             self.0.entry(row).or_default().push(cleared);
             writer.writes[orphan.write].wanted.set(name, "null");
         }
@@ -67,15 +76,39 @@ impl InterimReferences {
         }
         for write in &mut writer.writes {
             let target = &writer.targets[write.table];
-            let row = (target.table.oid, target.key_of(&write.expected));
-            let Some(columns) = self.0.get_mut(&row) else {
-                continue;
-            };
-
-            let expected = write.expected.clone();
-            for column in columns.extract_if(.., |one| expected.get(&one.name) == Some(&one.logged))
+            for column in self
+                .0
+                .get_mut(&target.id_of(&write.expected))
+                .into_iter()
+                .flatten()
             {
-                write.expected.set(&column.name, "null");
+                if write.expected.get(&column.name) == Some(&column.logged) {
+                    write.expected.set(&column.name, "null");
+                    column.is_expected = true;
+                }
+            }
+        }
+    }
+
+    /// Forgets the NULLs that the writes replace. Call it once it is certain that they will run.
+    pub fn forget_replaced(&mut self, writer: &UndoWriter) {
+        if self.0.is_empty() {
+            return;
+        }
+        for write in &writer.writes {
+            let row = writer.targets[write.table].id_of(&write.expected);
+            if let Some(columns) = self.0.get_mut(&row) {
+                columns.retain(|one| !(one.is_expected && write.expected.has(&one.name)));
+            }
+        }
+    }
+
+    /// Makes the next attempt of a revert keep each column that is still NULL in place of its
+    /// logged value.
+    pub fn keep_unreplaced(self, staying: &mut StayingRows) {
+        for (row, columns) in self.0 {
+            for column in columns {
+                staying.add_values(row.clone(), column.stay);
             }
         }
     }

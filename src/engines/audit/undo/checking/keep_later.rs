@@ -5,12 +5,13 @@
 //! `boards`. So the undo's UPDATE reverts either all of them or none.
 
 use super::orphans::Orphan;
-use crate::engines::audit::history::order::has_pseudonym;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::undo::planning::target::UndoTarget;
 use crate::engines::audit::undo::planning::write::UndoWrite;
 use crate::engines::audit::undo::reading::later_entries::LaterEntries;
 use crate::engines::audit::undo::reading::packed_row::PackedRow;
+use crate::engines::audit::undo::warnings::SentWarnings;
+use crate::error::undo as errors;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
@@ -39,7 +40,12 @@ impl KeptRows {
 
     /// Removes all `keep_later` columns from a row's UPDATE if one of them has changed since, or if
     /// the row is already marked to keep its values. `writes` belong to one table.
-    pub fn keep_changed(&mut self, later: &LaterEntries, writes: &mut [UndoWrite]) {
+    pub fn keep_changed(
+        &mut self,
+        later: &LaterEntries,
+        writes: &mut [UndoWrite],
+        sent: &SentWarnings,
+    ) {
         let target = later.target;
         let is_named = |name: &str| target.keep_later.iter().any(|one| one == name);
         let row = |image: &PackedRow| (target.table.oid, target.key_of(image));
@@ -52,8 +58,7 @@ impl KeptRows {
                 continue;
             }
             let own: Vec<_> = write.columns.iter().filter(|name| is_named(name)).collect();
-            if self.0.contains(&row(&write.expected))
-                || own.iter().any(|name| differs(target, write, name))
+            if self.0.contains(&row(&write.expected)) || own.iter().any(|name| differs(write, name))
             {
                 kept.push(write);
             } else if !own.is_empty() && own.len() < target.keep_later.len() {
@@ -81,26 +86,17 @@ impl KeptRows {
 
         for write in kept {
             self.0.insert(row(&write.wanted));
-            let (named, others): (Vec<_>, Vec<_>) = write
-                .columns
-                .iter()
-                .cloned()
-                .partition(|name| is_named(name));
-            write.kept = named;
-            write.columns = others.into();
-            write.expected = write.expected.filter(|name, _| !is_named(name));
-            write.wanted = write.wanted.filter(|name, _| !is_named(name));
+            let mut written = write.columns.iter();
+            if let Some(name) = written.find(|name| is_named(name) && !differs(write, name)) {
+                sent.warn_once(errors::unchanged_column_kept(&target.name, name));
+            }
+            write.kept = write.omit(&target.keep_later);
         }
     }
 }
 
 /// Checks whether column `name` has changed since the undone transaction, or whether its logged old
-/// or new value is the pseudonym of an erased person. A column that a migration has given another
-/// type or replaced is checked only for pseudonyms.
-fn differs(target: &UndoTarget, write: &UndoWrite, name: &str) -> bool {
-    write.wanted.get(name).is_some_and(has_pseudonym)
-        || write.expected.get(name).is_some_and(|value| {
-            has_pseudonym(value)
-                || !target.is_converted(name) && !target.has_value(&write.live, name, value)
-        })
+/// or new value is the pseudonym of an erased person.
+fn differs(write: &UndoWrite, name: &String) -> bool {
+    write.changed.contains(name) || write.has_erased_value(name)
 }

@@ -4,6 +4,9 @@
 //! Ada's consent cannot be confirmed if she was the script's actor, or if a column that her consent
 //! reads has changed since. Her row is then a conflict. A yes in a mutual choice is treated alike,
 //! and must not revive a match that has ended.
+//!
+//! A suspended person consents neither before nor after the undo. It must still not overwrite a
+//! later withdrawal of hers, or she would count as consenting once the suspension ends.
 
 use super::confirmations::Confirmation;
 use super::conflicts::Conflicts;
@@ -12,7 +15,9 @@ use super::staying::StayingRows;
 use crate::attachment::feature::ConsentRule;
 use crate::engines::audit::history::order::has_pseudonym;
 use crate::engines::audit::recording::operation::Operation;
-use crate::engines::audit::undo::arguments::UndoArguments;
+use crate::engines::audit::undo::arguments::{UndoArguments, UndoMode};
+use crate::engines::audit::undo::planning::consent_source::with_all_inputs;
+use crate::engines::audit::undo::planning::stay::{Stay, StayCause, StayReason};
 use crate::engines::audit::undo::planning::{plan, target::UndoTarget};
 use crate::engines::audit::undo::reading::activity::{ChangeSource, LogActivity};
 use crate::engines::audit::undo::reading::entries::UndoEntry;
@@ -20,12 +25,16 @@ use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use crate::engines::audit::undo::writing::writer::UndoWriter;
 use crate::error::{self, undo as errors};
 use crate::pg::query::Snapshot;
+use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, HashMap, HashSet};
+use std::hash::Hash;
 use std::rc::Rc;
 
+const CHANGED_SINCE: &str = "the person's consent or choice has changed since";
+
 /// Reviews the `changes` of a whole call, and returns the confirmation that they need. The row of a
-/// consent that cannot be confirmed is added to `staying` if `keep_later` allows it, and raises an
-/// error otherwise.
+/// consent that cannot be confirmed is added to `staying` if the call allows that, and raises
+/// an error otherwise.
 pub fn review(
     changes: &[ConsentChange],
     writer: &UndoWriter,
@@ -42,6 +51,7 @@ pub fn review(
     }
 
     let mut refusal = None;
+    let mut overwritten = None;
     let mut restored = HashSet::new();
     let mut conflicts = Conflicts::default();
     let mut are_all_own = true;
@@ -50,31 +60,57 @@ pub fn review(
         for change in changes {
             let is_own = history.own.contains(&change.key.to_lowercase());
             let table = change.row.table.to_string();
-            let ConsentEffect::Restored { action } = &change.effect else {
-                if is_own {
-                    writer.sent.warn_once(errors::own_change_reverted(&table));
+            let objection = match &change.effect {
+                ConsentEffect::Restored { action } => {
+                    refusal.get_or_insert_with(|| errors::consent(&table, action));
+                    restored.insert((feature, &change.key));
+                    are_all_own &= is_own;
+                    history.objection(change)
                 }
-                continue;
+                ConsentEffect::StillMissing if history.may_overwrite_withdrawal(change) => {
+                    overwritten.get_or_insert_with(|| errors::overwritten_withdrawal(&table));
+                    Some(CHANGED_SINCE)
+                }
+                ConsentEffect::StillMissing => {
+                    if is_own {
+                        writer.sent.warn_once(errors::own_change_reverted(&table));
+                    }
+                    None
+                }
             };
 
-            refusal.get_or_insert_with(|| errors::consent(&table, action));
-            restored.insert((feature, &change.key));
-            are_all_own &= is_own;
-            if let Some(reason) = history.objection(change) {
-                conflicts.add_row(&change.row, reason);
+            match objection {
+                Some(_) if change.row.may_stay => leave(change, arguments.mode, staying),
+                Some(reason) => conflicts.add_row(&change.row, reason),
+                None => (),
             }
         }
     }
 
-    let refusal = refusal?;
-    staying.add(conflicts.take_staying());
-    if are_all_own {
+    if are_all_own && let Some(refusal) = refusal {
         error::raise(refusal);
     }
     if !conflicts.is_empty() {
-        error::raise(conflicts.offer(refusal, arguments));
+        error::raise(conflicts.offer(refusal.or(overwritten)?, arguments));
     }
-    Some(Confirmation::of_consents(restored.len(), refusal))
+    Some(Confirmation::of_consents(restored.len(), refusal?))
+}
+
+/// Makes the next attempt leave the row of a consent as it is. A revert still updates the columns
+/// that the consent does not read.
+fn leave(change: &ConsentChange, mode: UndoMode, staying: &mut StayingRows) {
+    let row = change.row.id.clone();
+    let cause = StayCause {
+        table: row.table,
+        row: row.key.clone(),
+        columns: change.rule.inputs.clone(),
+    };
+    let stay = Stay::caused_by(StayReason::Consent, cause);
+    if mode == UndoMode::Revert && change.operation == Operation::Update {
+        staying.add_values(row, stay.of_columns(change.columns.clone()));
+    } else {
+        staying.add([(row, stay)]);
+    }
 }
 
 /// What the log shows about one feature's consents. All keys are those of [`folded_key`], and not
@@ -85,6 +121,11 @@ struct ConsentHistory {
     own: HashSet<String>,
     /// When a transaction that is not undone last changed each consent's columns.
     changed_at: HashMap<String, i64>,
+    /// When such a transaction last updated a column that the consent reads, by table, primary key
+    /// as text, and column.
+    updated_at: HashMap<(Oid, String, String), i64>,
+    /// When such a transaction last deleted a row of each consent, by table.
+    deleted_at: HashMap<(Oid, String), i64>,
     /// When such a transaction last deleted each match.
     unmatched_at: HashMap<String, i64>,
     are_matches_audited: bool,
@@ -95,17 +136,20 @@ impl ConsentHistory {
         let rule = &changes[0].rule;
         let mut history = ConsentHistory::default();
 
-        // If no consent was restored, `review` only needs to know whether a person made the undone
-        // change themselves. Then search only the entries of the written rows, by their keys.
-        let is_harmless = changes
-            .iter()
-            .all(|one| one.effect == ConsentEffect::StillMissing);
+        // If no consent and no row was restored, `review` only needs the history of the written
+        // rows. Then search only their entries, by their keys.
+        let is_harmless = changes.iter().all(|one| {
+            one.effect == ConsentEffect::StillMissing && one.operation != Operation::Insert
+        });
         // A benchmark's consent can also depend on tables that the undo has not written.
         let attachments = writer.attachments.iter();
-        let others = attachments.filter_map(|one| one.spec.consent_rule(&one.table));
+        let others = attachments
+            .filter_map(|one| one.spec.consent_rule(&one.table))
+            .filter(|other| other.feature == rule.feature)
+            .map(|other| Rc::new(with_all_inputs(other)));
         let mut seen = HashSet::new();
-        for own in others.map(Rc::new).chain([rule.clone()]) {
-            if own.feature == rule.feature && seen.insert(own.table) {
+        for own in others.chain([rule.clone()]) {
+            if seen.insert(own.table) {
                 let rows = changes.iter().filter(|one| one.row.id.table == own.table);
                 let keys =
                     is_harmless.then(|| rows.filter_map(|one| one.row.key.clone()).collect());
@@ -141,6 +185,9 @@ impl ConsentHistory {
             keys,
             log.since,
             &mut |entry, source| {
+                if source == ChangeSource::Other {
+                    self.add_update(rule, &target, &entry);
+                }
                 if !self.add(rule, &entry, source, &PackedRow::default()) {
                     let logged = entry.key.as_ref().map(|id| plan::key_of_id(&target, id));
                     let key = target.key_of(&logged.or(entry.new.clone()).unwrap_or_default());
@@ -165,6 +212,27 @@ impl ConsentHistory {
         }
     }
 
+    fn add_update(&mut self, rule: &ConsentRule, target: &UndoTarget, entry: &UndoEntry) {
+        let (Some(old), Some(new)) = (&entry.old, &entry.new) else {
+            return;
+        };
+        let key = match &entry.key {
+            Some(key) if target.key_of(new).is_empty() => key.clone(),
+            _ => target.key_text(new),
+        };
+        for name in rule
+            .inputs
+            .iter()
+            .filter(|name| old.get(name) != new.get(name))
+        {
+            store_latest(
+                &mut self.updated_at,
+                (rule.table, key.clone(), name.clone()),
+                entry,
+            );
+        }
+    }
+
     /// Adds an entry, whose missing columns are taken from `live`. Returns whether that identifies
     /// a consent.
     fn add(
@@ -185,12 +253,32 @@ impl ConsentHistory {
             };
             is_identified = true;
             if source == ChangeSource::Other {
+                if entry.operation == Operation::Delete {
+                    store_latest(&mut self.deleted_at, (rule.table, key.clone()), entry);
+                }
                 store_latest(&mut self.changed_at, key, entry);
             } else if actor == folded_key(&row, std::slice::from_ref(&rule.person)) {
                 self.own.insert(key);
             }
         }
         is_identified
+    }
+
+    /// Checks whether a write replaces a value that was set again later, or reinserts a row of a
+    /// person who has had one deleted since. A later suspension alone is no such change.
+    fn may_overwrite_withdrawal(&self, change: &ConsentChange) -> bool {
+        let table = change.rule.table;
+        let is_later = |time: Option<&i64>| time.is_some_and(|time| Some(*time) >= change.time);
+        match (change.operation, &change.row.key) {
+            (Operation::Insert, _) => {
+                is_later(self.deleted_at.get(&(table, change.key.to_lowercase())))
+            }
+            (Operation::Update, Some(key)) => change
+                .columns
+                .iter()
+                .any(|name| is_later(self.updated_at.get(&(table, key.clone(), name.clone())))),
+            _ => false,
+        }
     }
 
     /// Returns the reason why a restored consent cannot be confirmed, if there is one.
@@ -205,7 +293,7 @@ impl ConsentHistory {
         if self.own.contains(&key) {
             Some("the person made this change")
         } else if self.changed_at.get(&key).is_some_and(is_later) {
-            Some("the person's consent or choice has changed since")
+            Some(CHANGED_SINCE)
         } else if unmatched_at.is_some_and(|time| is_later(time) || change.creates_match) {
             Some("the pair's match was deleted")
         } else if change.creates_match && !self.are_matches_audited {
@@ -217,7 +305,7 @@ impl ConsentHistory {
 }
 
 /// An entry without a time counts as the latest.
-fn store_latest(times: &mut HashMap<String, i64>, key: String, entry: &UndoEntry) {
+fn store_latest<K: Eq + Hash>(times: &mut HashMap<K, i64>, key: K, entry: &UndoEntry) {
     let latest = times.entry(key).or_insert(i64::MIN);
     *latest = entry.moment.unwrap_or(i64::MAX).max(*latest);
 }

@@ -1,5 +1,5 @@
-//! Applies `table.*` in the argument `keep_later`: a conflicting row of that table *stays* as it
-//! is, and so do the rows that depend on it. A *write* is the statement that would revert one row.
+//! In a revert, or with `table.*` in the argument `keep_later`, a conflicting row *stays* as it is,
+//! and so do the rows that depend on it. A *write* is the statement that would revert one row.
 //!
 //! An import inserts `orders`, and their `items` in a second transaction. Order 7 is then shipped.
 //! The undo begins with the newer transaction, so it has deleted the items when it finds that order
@@ -8,24 +8,34 @@
 
 use super::erased::{new_parent, parent_of};
 use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::undo::planning::stay::{Stay, StayCauses, StayReason, joined_causes};
 use crate::engines::audit::undo::planning::target::{UndoRowId, UndoTarget};
 use crate::engines::audit::undo::planning::write::UndoWrite;
 use crate::engines::audit::undo::reading::later_entries::LaterEntries;
 use crate::engines::audit::undo::reading::packed_row::PackedRow;
+use crate::engines::audit::undo::revert::overview::{ParentKey, TargetFamily};
+use crate::engines::audit::undo::writing::constraints::TargetForeignKey;
 use crate::engines::audit::undo::writing::writer::UndoWriter;
 use pgrx::pg_sys::Oid;
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
+use std::rc::Rc;
 
 #[derive(Default)]
 pub struct StayingRows {
-    rows: HashSet<UndoRowId>,
+    rows: HashMap<UndoRowId, Stay>,
+    /// The columns that earlier attempts of a revert found too late to have to stay, such as a
+    /// consent that a person has withdrawn since.
+    values: HashMap<UndoRowId, Vec<Stay>>,
+    /// Those that the current attempt has found.
+    new_values: Vec<(UndoRowId, Stay)>,
+    pub family: Rc<TargetFamily>,
     /// The parent keys, each with its table, whose DELETE does not run, such as `{id: 7}` in
     /// `orders`. The rows that reference them are not deleted either.
-    undeleted: HashSet<(Oid, PackedRow)>,
+    undeleted: HashMap<ParentKey, StayCauses>,
     /// The parent keys, each with its table, that the undo does not restore. References to them are
     /// not restored either: if a new order has taken the id 7, it must not receive the items of the
     /// deleted order 7.
-    unrestored: HashSet<(Oid, PackedRow)>,
+    unrestored: HashMap<ParentKey, StayCauses>,
     /// The matches that must not return, because one of their two choices stays.
     matches: HashSet<(Oid, PackedRow)>,
     /// The columns that identify the `matches` of each table.
@@ -35,43 +45,101 @@ pub struct StayingRows {
 }
 
 impl StayingRows {
-    pub fn add(&mut self, rows: impl IntoIterator<Item = UndoRowId>) {
-        for row in rows {
-            self.needs_repeat |= self.rows.insert(row);
+    pub fn begin_attempt(&mut self) {
+        self.needs_repeat = false;
+        for (row, stay) in self.new_values.drain(..) {
+            self.values.entry(row).or_default().push(stay);
         }
     }
 
+    pub fn add(&mut self, rows: impl IntoIterator<Item = (UndoRowId, Stay)>) {
+        for (row, mut stay) in rows {
+            if self.rows.contains_key(&row) {
+                continue;
+            }
+            if stay.reason == StayReason::Referenced {
+                stay.causes = self.with_causes_of_children(&stay.causes);
+            }
+            self.rows.insert(row, stay);
+            self.needs_repeat = true;
+        }
+    }
+
+    /// An imported board stays because its imported topic does, on which somebody has replied. No
+    /// later entry has changed the topic itself, so the reply is added as a cause.
+    fn with_causes_of_children(&self, children: &StayCauses) -> StayCauses {
+        let staying = children.iter().filter_map(|child| {
+            self.rows.get(&UndoRowId {
+                table: child.table,
+                key: child.row.clone(),
+            })
+        });
+        joined_causes(staying.map(|stay| &stay.causes).chain([children]))
+    }
+
+    /// Makes the next attempt of a revert keep the columns of `stay`. If an earlier attempt has
+    /// asked for that in vain, as for a column of the primary key, the whole row stays.
+    pub fn add_values(&mut self, row: UndoRowId, stay: Stay) {
+        if self
+            .values_of(&row)
+            .iter()
+            .any(|one| one.columns == stay.columns)
+        {
+            self.add([(row, stay)]);
+        } else {
+            self.new_values.push((row, stay));
+            self.needs_repeat = true;
+        }
+    }
+
+    pub fn values_of(&self, row: &UndoRowId) -> &[Stay] {
+        self.values.get(row).map_or(&[], Vec::as_slice)
+    }
+
+    pub fn has_values(&self) -> bool {
+        !self.values.is_empty()
+    }
+
     pub fn has_row_of(&self, table: Oid) -> bool {
-        self.rows.iter().any(|row| row.table == table)
+        self.rows.keys().any(|row| row.table == table)
     }
 
     /// Removes and returns the writes of the rows that stay, and of their descendants.
-    pub fn take_writes(&mut self, writer: &mut UndoWriter) -> Vec<UndoWrite> {
+    pub fn take_writes(&mut self, writer: &mut UndoWriter) -> Vec<(UndoWrite, Stay)> {
         let mut taken = Vec::new();
         if self.rows.is_empty() && self.matches.is_empty() {
             return taken;
         }
         loop {
             pgrx::check_for_interrupts!();
-            let mut writes = std::mem::take(&mut writer.writes);
-            let level: Vec<_> = writes
-                .extract_if(.., |write| self.includes(writer, write))
+            let stays: Vec<_> = writer
+                .writes
+                .iter()
+                .map(|write| self.stay_of(writer, write))
                 .collect();
-            writer.writes = writes;
+            let mut flags = stays.iter().map(Option::is_some);
+            let level: Vec<_> = writer
+                .writes
+                .extract_if(.., |_| flags.next() == Some(true))
+                .collect();
             if level.is_empty() {
                 return taken;
             }
 
-            for write in level {
-                self.add_write(writer, &write);
-                taken.push(write);
+            for (write, stay) in level.into_iter().zip(stays.into_iter().flatten()) {
+                self.add_write(writer, &write, &stay);
+                taken.push((write, stay));
             }
         }
     }
 
-    fn includes(&self, writer: &UndoWriter, write: &UndoWrite) -> bool {
+    /// Returns why the whole row of `write` must stay, if it must.
+    fn stay_of(&self, writer: &UndoWriter, write: &UndoWrite) -> Option<Stay> {
         let target = &writer.targets[write.table];
-        let is_listed = ids(target, write).any(|id| self.rows.contains(&id));
+        if let Some(stay) = ids(target, write).find_map(|id| self.rows.get(&id)) {
+            return Some(stay.clone());
+        }
+
         let is_ended_match = self.match_columns.iter().any(|(table, columns)| {
             write.operation == Operation::Insert
                 && target.relatives.contains(table)
@@ -79,29 +147,49 @@ impl StayingRows {
                     .matches
                     .contains(&(*table, write.wanted.project(columns)))
         });
+        if is_ended_match {
+            return Some(Stay::new(StayReason::Consent));
+        }
 
         let mut keys = writer
             .keys
             .iter()
             .filter(|key| key.child_target == Some(write.table));
-        let follows_parent = keys.any(|key| {
-            let (parents, parent) = if write.operation == Operation::Delete {
-                (
-                    &self.undeleted,
-                    parent_of(key, |name| write.expected.get(name)),
-                )
-            } else {
-                (&self.unrestored, new_parent(key, write))
-            };
-            parent.is_some_and(|parent| parents.contains(&(key.constraint.referenced, parent)))
-        });
-        is_listed || is_ended_match || follows_parent
+        if write.operation == Operation::Delete {
+            return keys.find_map(|key| self.undeleted_parent(key, target, write));
+        }
+        keys.filter(|key| !(target.is_reverted() && write.can_omit(target, &key.child_columns)))
+            .find_map(|key| self.unrestored_parent(key, write))
+    }
+
+    fn undeleted_parent(
+        &self,
+        key: &TargetForeignKey,
+        target: &UndoTarget,
+        write: &UndoWrite,
+    ) -> Option<Stay> {
+        let values = parent_of(key, |name| write.expected.get(name))?;
+        let parent = (key.constraint.referenced, values);
+        let causes = self.undeleted.get(&parent)?;
+        let follows = self.family.follows(&target.id_of(&write.expected), &parent);
+        follows.then(|| Stay::sharing(StayReason::WithParent, causes.clone()))
+    }
+
+    /// Returns a stay for the columns of `key`, if `write` would make them reference a row that is
+    /// not restored.
+    pub fn unrestored_parent(&self, key: &TargetForeignKey, write: &UndoWrite) -> Option<Stay> {
+        if self.unrestored.is_empty() {
+            return None;
+        }
+        let parent = (key.constraint.referenced, new_parent(key, write)?);
+        let causes = self.unrestored.get(&parent)?.clone();
+        Some(Stay::sharing(StayReason::WithParent, causes).of_columns(key.child_columns.clone()))
     }
 
     /// Records that `write` does not run, so that the writes which depend on it do not run either.
-    pub fn add_write(&mut self, writer: &UndoWriter, write: &UndoWrite) {
+    pub fn add_write(&mut self, writer: &UndoWriter, write: &UndoWrite, stay: &Stay) {
         let target = &writer.targets[write.table];
-        self.add(ids(target, write));
+        self.add(ids(target, write).map(|id| (id, stay.clone())));
         self.add_choice(writer, write, &write.live);
 
         let parents = match write.operation {
@@ -112,13 +200,13 @@ impl StayingRows {
             if key.parent_target == Some(write.table) && write.changes(&key.parent_columns) {
                 let values = write.live.with(write.row()).project(&key.parent_columns);
                 let parent = (key.constraint.referenced, target.stable_values(&values));
-                self.needs_repeat |= parents.insert(parent);
+                self.needs_repeat |= parents.insert(parent, stay.causes.clone()).is_none();
             }
         }
     }
 
-    /// Finds the choices among one table's `writes` that `keep_later` leaves deleted, or with their
-    /// later answer, and keeps their matches from returning.
+    /// Finds the choices among one table's `writes` that stay deleted, or keep their later
+    /// answer, and keeps their matches from returning.
     pub fn add_kept_choices(
         &mut self,
         writer: &UndoWriter,

@@ -6,22 +6,23 @@
 //! of treebeard, `00010002` is a child of `0001`, which counts its children in `numchild`.
 
 use super::confirmations::Confirmation;
-use super::staying::StayingRows;
 use crate::engines::audit::undo::planning::column::INTEGERS;
 use crate::engines::audit::undo::planning::target::UndoTarget;
 use crate::engines::audit::undo::planning::write::{UndoWrite, by_table};
 use crate::engines::audit::undo::reading::activity::{ChangeSource, LogActivity};
+use crate::engines::audit::undo::warnings::SentWarnings;
 use crate::engines::audit::undo::writing::writer::UndoWriter;
+use crate::error::undo as errors;
 use crate::pg::catalog::quote_ident;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
 
-/// The trees whose structure a call changes, each with whether it was sound before the call. The
-/// states between a request's transactions need not be sound.
+/// The trees whose structure a call changes. The states between a request's transactions need not
+/// be sound.
 #[derive(Default)]
-pub struct ChangedTrees(Vec<(StoredTree, bool)>);
+pub struct ChangedTrees(Vec<StoredTree>);
 
 impl ChangedTrees {
     /// Remembers each tree that `writer` will change, and whether it is sound now. Call it before
@@ -29,29 +30,29 @@ impl ChangedTrees {
     pub fn add(&mut self, writer: &UndoWriter) {
         for (index, writes) in by_table(&writer.writes) {
             let target = &writer.targets[index];
-            if self
-                .0
-                .iter()
-                .all(|(tree, _)| tree.table != target.table.oid)
-                && let Some(tree) = StoredTree::changed_by(target, writes)
-            {
-                let was_sound = tree.is_sound();
-                self.0.push((tree, was_sound));
+            if self.0.iter().all(|tree| tree.table != target.table.oid) {
+                self.0.extend(StoredTree::changed_by(target, writes));
             }
         }
     }
 
     /// Returns a confirmation for each tree that was sound before the call and is broken now, if
-    /// another transaction has changed its structure or `keep_later` has left one of its rows
-    /// unchanged. Otherwise the undo has only restored a state that was already broken, as when it
-    /// undoes a repair. The log is read last, because it is usually much larger than the tree.
-    pub fn confirmations(&self, log: &LogActivity, staying: &StayingRows) -> Vec<Confirmation> {
+    /// another transaction has changed its structure or the call has left one of its rows unchanged
+    /// (`has_staying_row`). Otherwise the undo has only restored a state that was already broken,
+    /// as when it undoes a repair. The log is read last, because it is usually much larger than the
+    /// tree.
+    pub fn confirmations(
+        &self,
+        log: &LogActivity,
+        sent: &SentWarnings,
+        has_staying_row: impl Fn(Oid) -> bool,
+    ) -> Vec<Confirmation> {
         let mut needed = Vec::new();
-        for (tree, was_sound) in &self.0 {
-            if !was_sound || tree.is_sound() {
+        for tree in &self.0 {
+            if !tree.was_broken(sent) {
                 continue;
             }
-            let mut has_changed = staying.has_row_of(tree.table);
+            let mut has_changed = has_staying_row(tree.table);
             log.each_change(
                 tree.table,
                 &tree.columns,
@@ -62,7 +63,7 @@ impl ChangedTrees {
                 },
             );
             if has_changed {
-                needed.push(Confirmation::of_tree(&tree.name));
+                needed.push(Confirmation::of_tree(tree.table, &tree.name));
             }
         }
         needed
@@ -76,6 +77,7 @@ pub struct StoredTree {
     /// The columns that store the structure.
     columns: Vec<String>,
     encoding: TreeEncoding,
+    was_sound: bool,
 }
 
 enum TreeEncoding {
@@ -85,8 +87,8 @@ enum TreeEncoding {
 }
 
 impl StoredTree {
-    /// Recognizes a tree by the names of its columns. Returns `None` for any other table, and if
-    /// the `writes` leave the structure unchanged.
+    /// Recognizes a tree by its columns, and checks it. Call this before the `writes` run. Returns
+    /// `None` for any other table, and if the writes leave the structure unchanged.
     pub fn changed_by(target: &UndoTarget, writes: &[UndoWrite]) -> Option<StoredTree> {
         let column = |name: &'static str| target.columns.contains_key(name).then_some(name);
         let right = column("rght").or(column("rgt"));
@@ -125,24 +127,41 @@ impl StoredTree {
         };
 
         let columns: Vec<_> = columns.into_iter().flatten().map(str::to_owned).collect();
-        let is_changed = writes.iter().any(|write| write.changes(&columns));
-        is_changed.then(|| StoredTree {
+        if !writes.iter().any(|write| write.changes(&columns)) {
+            return None;
+        }
+        let mut tree = StoredTree {
             table: target.table.oid,
             name: target.name.clone(),
             owner: target.table.owner,
             columns,
             encoding,
-        })
+            was_sound: false,
+        };
+        tree.was_sound = tree.is_sound()?;
+        Some(tree)
     }
 
-    /// Reads all committed nodes, also those hidden from the caller. The query fails if the columns
-    /// only have a tree's names but other types. Such a table is never sound, and so never refused.
-    pub fn is_sound(&self) -> bool {
+    /// Checks whether the tree was sound before the writes, and is not now. Warns if it is sound
+    /// neither before nor after them, because any further damage then goes unnoticed.
+    pub fn was_broken(&self, sent: &SentWarnings) -> bool {
+        if self.is_sound() == Some(true) {
+            return false;
+        }
+        if !self.was_sound {
+            sent.warn_once(errors::unchecked_tree(&self.name));
+        }
+        self.was_sound
+    }
+
+    /// Reads all committed nodes, also those hidden from the caller. Returns `None` if the query
+    /// fails, because the columns only have a tree's names but other types.
+    fn is_sound(&self) -> Option<bool> {
         let check = || match &self.encoding {
             TreeEncoding::NestedSet(sql) => has_sound_bounds(sql),
             TreeEncoding::Paths => has_sound_paths(&self.name),
         };
-        attempt_unless_locked(|| as_owner(self.owner, || Snapshot::Latest.run(check))) == Ok(true)
+        attempt_unless_locked(|| as_owner(self.owner, || Snapshot::Latest.run(check))).ok()
     }
 }
 

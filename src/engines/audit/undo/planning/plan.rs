@@ -21,17 +21,50 @@ use pgrx::pg_sys;
 use serde_json::Value;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-/// Removes all entries of each row that has an erased entry, and returns the primary keys of these
-/// rows. A key that was erased too is returned empty. Raises an error if `named`, the entry that
-/// the caller passed, is erased.
+/// A row whose logged values were erased, for example with a deleted account.
+pub struct ErasedRow {
+    /// The primary key. It is empty if it was erased too.
+    pub key: PackedRow,
+    /// The first INSERT or DELETE among the row's erased entries, or else UPDATE.
+    operation: Operation,
+}
+
+impl ErasedRow {
+    /// Returns a placeholder write, which never runs. `StayingRows::add_write` reads its operation
+    /// to decide about the row's children: if the undo would have deleted the row, they are not
+    /// deleted either, and if it would have reinserted the row, they are not restored.
+    pub fn into_write(self, table: usize, target: &UndoTarget) -> UndoWrite {
+        let (expected, wanted) = match self.operation {
+            Operation::Insert => (self.key, PackedRow::default()),
+            Operation::Update => (self.key.clone(), self.key),
+            _ => (PackedRow::default(), self.key),
+        };
+        UndoWrite {
+            operation: reverse_of(self.operation),
+            ..UndoWrite::new(table, target, expected, wanted)
+        }
+    }
+}
+
+/// Returns the operation that reverts a logged one.
+pub fn reverse_of(logged: Operation) -> Operation {
+    match logged {
+        Operation::Insert => Operation::Delete,
+        Operation::Update => Operation::Update,
+        _ => Operation::Insert,
+    }
+}
+
+/// Removes all entries of each row that has an erased entry, and returns these rows. Raises an
+/// error if `named`, the entry that the caller passed, is erased.
 pub fn take_erased(
     target: &UndoTarget,
     entries: &mut Vec<UndoEntry>,
     named: Option<&str>,
-) -> Vec<PackedRow> {
+) -> Vec<ErasedRow> {
     let is_erased = |entry: &UndoEntry| !entry.has_values();
-    let mut ids = HashSet::new();
-    let mut keys = Vec::new();
+    let mut positions = HashMap::new();
+    let mut rows = Vec::<ErasedRow>::new();
     for entry in entries.iter().filter(|entry| is_erased(entry)) {
         let key = entry
             .key
@@ -46,27 +79,26 @@ pub fn take_erased(
             );
         }
 
-        if entry.key.as_ref().is_none_or(|id| ids.insert(id.clone())) {
+        let position = match &entry.key {
+            Some(id) => *positions.entry(id.clone()).or_insert(rows.len()),
+            None => rows.len(),
+        };
+        let operation = entry.operation;
+        if position == rows.len() {
             let is_known = !key.iter().any(|(_, value)| has_pseudonym(value));
-            keys.push(if is_known { key } else { PackedRow::default() });
+            let key = if is_known { key } else { PackedRow::default() };
+            rows.push(ErasedRow { key, operation });
+        } else if rows[position].operation == Operation::Update {
+            rows[position].operation = operation;
         }
     }
 
-    entries
-        .retain(|entry| !is_erased(entry) && entry.key.as_ref().is_none_or(|id| !ids.contains(id)));
-    keys
-}
-
-/// Returns the operation of each row's first erased INSERT or DELETE entry, by primary key.
-pub fn erased_operations(
-    target: &UndoTarget,
-    entries: &[UndoEntry],
-) -> HashMap<PackedRow, Operation> {
-    let entries = entries.iter().rev();
-    entries
-        .filter(|one| !one.has_values() && one.operation != Operation::Update)
-        .filter_map(|one| Some((key_of_id(target, one.key.as_ref()?), one.operation)))
-        .collect()
+    let is_of_erased_row = |entry: &UndoEntry| {
+        let id = entry.key.as_ref();
+        is_erased(entry) || id.is_some_and(|id| positions.contains_key(id))
+    };
+    entries.retain(|entry| !is_of_erased_row(entry));
+    rows
 }
 
 /// Returns at most one write for each changed row. `index` is the table's index in

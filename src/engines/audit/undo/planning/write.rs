@@ -4,7 +4,9 @@
 //! with `expected` = `{id: 42, price: 3}` and `wanted` = `{id: 42, price: 30}`. The argument
 //! `keep_later` of `undo_changes` lists columns that may keep a later value.
 
+use super::stay::Stay;
 use super::target::UndoTarget;
+use crate::engines::audit::history::order::has_pseudonym;
 use crate::engines::audit::recording::mapping;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::undo::reading::packed_row::PackedRow;
@@ -36,12 +38,16 @@ pub struct UndoWrite {
     /// The row's current values in the columns that the undo compares or needs for ordering, read
     /// when the row is locked. Empty until then, and if there is no row.
     pub live: PackedRow,
+    /// The columns of `expected` whose current values differ, except computed and converted ones.
+    pub changed: Vec<String>,
     /// Timestamp or `version` columns that have changed since the undone transaction. They block
     /// the undo unless a trigger turns out to set them.
     pub possible_conflicts: Vec<String>,
-    /// The `keep_later` columns that are not reverted. An UPDATE leaves them unchanged, and an
-    /// INSERT sets them to NULL because they would reference a deleted row.
+    /// The columns that are not reverted. An UPDATE leaves them unchanged, and an INSERT sets them
+    /// to NULL because they would reference a deleted row.
     pub kept: Vec<String>,
+    /// In a revert, explains the `kept` columns, and lists those that are already reverted.
+    pub stays: Vec<Stay>,
 }
 
 impl UndoWrite {
@@ -80,8 +86,10 @@ impl UndoWrite {
             was_deleted: false,
             is_deleted_since: false,
             live: PackedRow::default(),
+            changed: Vec::new(),
             possible_conflicts: Vec::new(),
             kept: Vec::new(),
+            stays: Vec::new(),
         }
     }
 
@@ -99,9 +107,53 @@ impl UndoWrite {
         self.operation != Operation::Insert && self.live.is_empty()
     }
 
+    /// Checks whether the column's logged old or new value has the pseudonym of an erased person.
+    pub fn has_erased_value(&self, column: &str) -> bool {
+        let values = [&self.wanted, &self.expected].map(|row| row.get(column));
+        values.into_iter().flatten().any(has_pseudonym)
+    }
+
     /// Checks whether `keep_later` has left no column to write.
     pub fn keeps_all(&self) -> bool {
         self.columns.is_empty() && !self.kept.is_empty()
+    }
+
+    /// Checks whether a written column only stores when or how often the row was saved. Valid once
+    /// a revert has removed the later changes, because a column such as `edited_at` is then still
+    /// in `changed` only if a trigger sets it.
+    pub fn is_bookkeeping(&self, target: &UndoTarget, name: &String) -> bool {
+        let column = &target.columns[name];
+        column.is_bookkeeping_by_name()
+            || column.bookkeeping.is_some() && self.changed.contains(name)
+    }
+
+    /// Checks whether the write is an UPDATE that sets only bookkeeping columns, or none.
+    pub fn only_touches(&self, target: &UndoTarget) -> bool {
+        self.operation == Operation::Update
+            && self
+                .columns
+                .iter()
+                .all(|name| self.is_bookkeeping(target, name))
+    }
+
+    /// Checks whether a revert can omit the `columns` from this write, and still run the rest.
+    pub fn can_omit(&self, target: &UndoTarget, columns: &[String]) -> bool {
+        let mut written = self.columns.iter().filter(|name| columns.contains(name));
+        self.operation == Operation::Update
+            && written.clone().next().is_some()
+            && written.all(|name| target.may_keep(name))
+    }
+
+    /// Makes an UPDATE leave the `columns` as they are. Returns those that it would have written.
+    pub fn omit(&mut self, columns: &[String]) -> Vec<String> {
+        let is_left = |name: &str| columns.iter().all(|one| one != name);
+        let (left, omitted): (Vec<_>, Vec<_>) =
+            self.columns.iter().cloned().partition(|name| is_left(name));
+        self.columns = left.into();
+        self.expected = self.expected.filter(|name, _| is_left(name));
+        self.wanted = self.wanted.filter(|name, _| is_left(name));
+        self.changed.retain(|name| is_left(name));
+        omitted
     }
 
     /// Returns the value of a column after the undo, if it is known.

@@ -2,7 +2,8 @@
 //!
 //! [`entries`] loads the log's rows for a transaction, unless it is [`already_undone`], and keeps
 //! their old and new values as [`packed_row`]s. [`log_tables`] translates them to the current
-//! column names. [`later_entries`] searches for the changes of other transactions.
+//! column names. [`later_entries`] searches for the changes of other transactions, and
+//! [`responsible`] finds the entries that a revert reports as being in its way.
 
 pub mod activity;
 pub mod already_undone;
@@ -10,3 +11,4 @@ pub mod entries;
 pub mod later_entries;
 pub mod log_tables;
 pub mod packed_row;
+pub mod responsible;

@@ -8,7 +8,8 @@ use super::statements::{self, UndoCommand};
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::undo::planning::column::{Bookkeeping, TargetColumn};
-use crate::engines::audit::undo::planning::target::UndoTarget;
+use crate::engines::audit::undo::planning::target::{UndoTarget, WritePurpose};
+use crate::engines::audit::undo::planning::write::UndoWrite;
 use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use crate::pg::catalog::quote_ident;
 use crate::pg::context::with_settings;
@@ -52,6 +53,32 @@ pub fn next_bookkeeping_values(target: &UndoTarget, latest: &PackedRow) -> Packe
     columns
         .map(|(name, column)| (name, stamps.next(column, latest.get(name))))
         .collect()
+}
+
+/// Returns the name of the table's column like `lock_version`, if it has one.
+pub fn lock_versions(target: &UndoTarget) -> impl Iterator<Item = &String> {
+    let is_counter = |column: &TargetColumn| {
+        column.bookkeeping == Some(Bookkeeping::LockVersion) && !column.is_computed()
+    };
+    let columns = target.columns.iter();
+    columns
+        .filter(move |(_, column)| is_counter(column))
+        .map(|(name, _)| name)
+}
+
+/// Makes an undo's UPDATE increase `lock_version`. If it restored the former number, the next save
+/// would use a number again, and a form that was opened before the undo could overwrite that save.
+pub fn raise_lock_version(target: &UndoTarget, write: &mut UndoWrite) {
+    if write.operation != Operation::Update || target.purpose == WritePurpose::Restore {
+        return;
+    }
+    for name in lock_versions(target) {
+        let next = BookkeepingValues::default().next(&target.columns[name], write.live.get(name));
+        write.wanted.set(name, &next);
+        if !write.columns.contains(name) {
+            write.columns = write.columns.iter().chain([name]).cloned().collect();
+        }
+    }
 }
 
 /// Checks for each of the `rows` just written whether a trigger has set column `name`. A timestamp

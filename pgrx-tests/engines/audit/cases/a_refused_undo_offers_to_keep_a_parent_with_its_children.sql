@@ -14,6 +14,7 @@ UPDATE orders SET state = 'shipped';
 
 \set call 'SELECT undo_changes(''orders'', context => ''checkout'')'
 SELECT test.equal(conflicts(:'call'), 'public.orders, row 1: column "state" has changed since
-If you skip public.orders, changes to the tables that reference it are still undone: public.items
-Arguments for undo_changes: {"keep_later":[],"skip":["orders"]}');
-SELECT test.fails(:'call', '55000', $$keep_later => '\{\}', skip => '\{orders\}'$$);
+Arguments for undo_changes: {"keep_later":["orders.*"],"skip":[]}');
+SELECT test.fails(:'call', '55000', $$revert_changes.*keep_later => '\{orders\.\*\}', skip => '\{\}'$$);
+SELECT undo_changes('orders', context => 'checkout', keep_later => '{orders.*}');
+SELECT test.equal(count(*), 1, 'items of the shipped order') FROM items;

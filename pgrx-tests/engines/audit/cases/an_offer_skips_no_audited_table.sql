@@ -13,7 +13,7 @@ SELECT test.equal(offer, 'Arguments {"keep_later":["threads.*"],"skip":[]}') FRO
 SELECT test.equal(staying(undo('{threads.*}')), '{threads 2}');
 SELECT test.equal(array_agg(id), '{2}') FROM threads;
 
--- Saving one row twice leaves no other row of its table to undo.
+-- The request has changed only one row of the table.
 CALL mistake('job', 'INSERT INTO threads VALUES (3)', $$UPDATE threads SET title = 'New' WHERE id = 3$$, 'DELETE FROM posts');
 INSERT INTO posts VALUES (2, 3);
-SELECT test.equal(offer, 'Arguments {"keep_later":[],"skip":["threads"]}') FROM refusal(undo());
+SELECT test.equal(offer, 'Arguments {"keep_later":["threads.*"],"skip":[]}') FROM refusal(undo());

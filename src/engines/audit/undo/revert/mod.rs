@@ -1,0 +1,107 @@
+//! Implements `revert_changes`: an undo that keeps every later change, reverts the rest, and
+//! reports what *stays* as it is.
+//!
+//! It runs the same steps as `undo_changes`, and adds these parts:
+//!
+//! 1. [`overview`] reads all transactions of the request before the first one is reverted.
+//! 2. [`already_reverted`] finds the rows that need no write.
+//! 3. [`later_values`] decides each value of an UPDATE, and [`json_keys`] each key of a `jsonb`
+//!    object. [`checks`] predicts the violations of CHECK and NOT NULL constraints.
+//! 4. [`target_rule`] leaves a transaction whole if its main change cannot be reverted.
+//! 5. [`lines`] builds the result.
+//!
+//! The writes run before the confirmations are checked, because only they show which are needed. A
+//! refusal rolls them back, and so does a dry run, which therefore returns the real call's result.
+
+pub mod already_reverted;
+pub mod checks;
+mod json_keys;
+pub mod later_values;
+pub mod lines;
+pub mod overview;
+pub mod target_rule;
+
+use super::arguments::UndoRequest;
+use super::call::{self, UndoResult};
+use super::outcome::{ChangeWeight, UndoneRow};
+use super::planning::stay::StayReason;
+use crate::attachment::feature::Engine;
+use crate::attachment::literal::text_array;
+use crate::error::{self, undo as errors};
+use crate::pg::transaction::subtransaction::run_and_roll_back;
+use lines::{PARTIAL, RevertLine};
+use pgrx::PgLogLevel;
+use std::collections::BTreeSet;
+
+/// Returns what [`revert`] would return, and changes nothing.
+pub fn preview(request: &UndoRequest, engines: &[&'static Engine]) -> Vec<RevertLine> {
+    lines::of(&run_and_roll_back(|| call::undo(request, engines)))
+}
+
+/// Raises 55000 if nothing can be reverted, or if `confirmed` lacks a needed confirmation.
+pub fn revert(
+    request: &UndoRequest,
+    engines: &[&'static Engine],
+    confirmed: &[String],
+) -> Vec<RevertLine> {
+    let result = call::undo(request, engines);
+    let lines = lines::of(&result);
+    let mut detail = lines::summary(&lines);
+    let is_partial = result.rows.iter().any(UndoneRow::keeps_something);
+
+    let reverts_values = |row: &UndoneRow| row.is_written && row.weight > ChangeWeight::Touch;
+    if is_partial && !result.rows.iter().any(reverts_values) {
+        let report = if keeps_transaction(&result) {
+            errors::target_not_revertible(&result.log)
+        } else {
+            errors::nothing_revertible()
+        };
+        error::raise(report.set_detail(detail.join("\n")));
+    }
+
+    let needed: BTreeSet<_> = lines
+        .iter()
+        .filter_map(|line| line.confirm_with.as_ref())
+        .collect();
+    if needed.iter().any(|item| !confirmed.contains(item)) {
+        if is_partial {
+            detail.push(errors::PARTIAL_CAUTION.to_owned());
+        }
+        if keeps_transaction(&result) {
+            detail.push(errors::pass_the_log(&result.log));
+        }
+        detail.extend(
+            result
+                .confirmations
+                .iter()
+                .map(|one| one.explanation.clone()),
+        );
+        let report = errors::unconfirmed_revert(&text_array(needed));
+        error::raise(report.set_detail(detail.join("\n")));
+    }
+
+    if is_partial {
+        let report = errors::partly_reverted().set_detail(detail.join("\n"));
+        report.report(PgLogLevel::WARNING);
+    }
+    lines
+}
+
+/// Raises 22023 for an item that has none of the forms of the column `confirm_with`.
+pub fn require_known_confirmations(items: &[String]) {
+    for item in items {
+        let is_known = match item.split_once(' ') {
+            Some(("tree", _)) => true,
+            Some((count, "consent" | "consents")) => count.parse::<u64>().is_ok(),
+            _ => item == PARTIAL,
+        };
+        if !is_known {
+            error::raise(errors::unknown_confirmation(item));
+        }
+    }
+}
+
+fn keeps_transaction(result: &UndoResult) -> bool {
+    let mut stays = result.rows.iter().flat_map(|row| &row.stays);
+    stays.any(|stay| stay.reason == StayReason::WithTransaction)
+}
