@@ -191,7 +191,8 @@ class InChromium(StaticLiveServerTestCase):
         with acting(grace) as context:
             Reply.objects.all().delete()
             Topic.objects.update(title="Closed", options={"pinned": False, "colour": "green"})
-        Topic.objects.update(title="Picnic in May")
+        with acting(User.objects.create_user("ada", first_name="Ada", last_name="Okafor")):
+            Topic.objects.update(title="Picnic in May")
         self.visit("log/recent/")
         self.sign_in()
 
@@ -203,8 +204,13 @@ class InChromium(StaticLiveServerTestCase):
         self.assertEqual(self.find(request).text.count("deleted"), 3)
 
         self.find(f"{request}//button[.='Undo']").click()
-        self.assertIn("forum_topic.title", self.find("//*[@class='log-conflicts']").text)
-        self.find("//input[@value='Undo the rest']")
+        staying = self.find("//tr[@class='stays']").text
+        self.assertRegex(staying, r"(?s)^Topic\schanged since.*1 row.*title\sAda Okafor")
+        if picture := os.environ.get("PICTURE"):
+            self.browser.save_screenshot(picture)
+        self.find("//input[@value='Undo the rest']").click()
+        self.assertEqual(Reply.objects.count(), 0)
+        self.find("//input[@name='confirm'][@value='partial']").click()
         self.assertEqual(self.confirm(), "Done, with 4 changes.")
         topic.refresh_from_db()
         self.assertEqual((topic.title, topic.options["pinned"], topic.reply_count), ("Picnic in May", True, 3))
@@ -223,8 +229,6 @@ class InChromium(StaticLiveServerTestCase):
         self.find("//a[.='Recent changes']").click()
         self.assertIn("I will bring a cake.", self.find("//section[header/strong='Grace Miller']").text)
         self.assertIn("Meetup on Friday → Meetup on Saturday", self.find("//section[header/strong='Ada Okafor']").text)
-        if picture := os.environ.get("PICTURE"):
-            self.browser.save_screenshot(picture)
 
         self.find("//a[.='Ada Okafor']").click()
         self.find("//input[@name='person'][@value='ada']")

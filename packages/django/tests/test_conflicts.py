@@ -17,6 +17,19 @@ def hidden_fields(page):
     return fields
 
 
+def checkboxes(page):
+    return re.findall(r'<input type="checkbox" name="confirm" value="([^"]*)" required>', page.content.decode())
+
+
+def ticked(page):
+    """Returns the form of a preview with all its checkboxes ticked."""
+    return {**hidden_fields(page), "confirm": checkboxes(page), "confirmed": "yes"}
+
+
+def staying(page):
+    return [(group.label(), group.outcome, group.columns()) for group in page.context["groups"] if group.stays()]
+
+
 class Conflicts(Committed):
     def setUp(self):
         """Makes a request of three transactions."""
@@ -32,20 +45,28 @@ class Conflicts(Committed):
         return self.client.post(f"{NOTES}/log/undo/", {"context": self.context})
 
     def confirm(self, preview):
-        return self.client.post(f"{NOTES}/log/undo/", {**hidden_fields(preview), "confirmed": "yes"})
+        return self.client.post(f"{NOTES}/log/undo/", ticked(preview))
 
     def values(self):
         return (self.note.get().text, self.note.get().document, self.place.get().name)
 
-    def test_the_rest_is_undone_with_exactly_the_conflicts_of_all_transactions(self):
-        self.note.update(text="Later")
+    def test_the_preview_groups_what_stays_and_the_rest_is_undone_once_its_box_is_ticked(self):
+        with acting(self.ada):
+            self.note.update(text="Later")
         self.label.delete()
         preview = self.preview()
         self.assertContains(preview, 'value="Undo the rest"')
-        self.assertContains(preview, "has changed since")
-        self.assertEqual(hidden_fields(preview)["keep_later"], ["Odd Label", "tests_note.text"])
-        self.assertNotIn("skip", hidden_fields(preview))
-        self.assertContains(preview, "current values in <strong>tests_note.text</strong>")
+        self.assertEqual(
+            [(group.label(), group.outcome, group.columns(), group.later_people()) for group in preview.context["groups"]],
+            [
+                ("note", "changed since", ["text"], [self.ada.username]),
+                ("label", "already reverted", [], []),
+                ("place", "reverted", ["name"], []),
+                ("note", "partly reverted", ["document"], []),
+            ],
+        )
+        self.assertEqual(checkboxes(preview), ["partial"])
+        self.client.post(f"{NOTES}/log/undo/", {**ticked(preview), "confirm": []})
         self.assertEqual(self.values(), ("Later", 2, "Wrong"))
         self.confirm(preview)
         self.assertEqual(self.values(), ("Later", 1, "Old"))
@@ -56,28 +77,43 @@ class Conflicts(Committed):
         self.place.update(name="Later")
         second = self.confirm(first)
         self.assertEqual(self.values(), ("Wrong", 2, "Later"))
-        self.assertEqual(hidden_fields(second)["keep_later"], ["tests_place.name"])
-        self.confirm(second)
-        self.assertEqual(self.values(), ("Old", 1, "Later"))
+        self.assertEqual(staying(second), [("place", "changed since", ["name"])])
 
-    def test_a_table_that_is_no_longer_audited_is_skipped(self):
+        self.note.update(text="Later")
+        third = self.confirm(second)
+        self.assertContains(third, "other rows would stay than the preview showed")
+        self.assertEqual(self.values(), ("Later", 2, "Later"))
+        self.confirm(third)
+        self.assertEqual(self.values(), ("Later", 1, "Later"))
+
+    def test_a_table_that_is_no_longer_audited_stays(self):
         run("SELECT community_core.stop_audit_changes('tests_place')")
         self.addCleanup(run, SET_UP)
         preview = self.preview()
-        self.assertEqual(hidden_fields(preview)["skip"], ["tests_place"])
-        self.assertNotContains(preview, "Later changes")
-        self.assertContains(preview, "If you skip public.tests_place")
+        self.assertEqual(staying(preview), [("place", "not audited", [])])
         self.confirm(preview)
         self.assertEqual(self.values(), ("Old", 1, "Wrong"))
 
-    def test_a_parent_of_a_row_that_an_unaudited_table_blocks_is_no_later_change(self):
+    def test_a_parent_of_a_row_that_an_unaudited_table_blocks_names_no_later_change(self):
         run("SELECT community_core.stop_audit_changes('tests_draft')")
         self.addCleanup(run, SET_UP)
         with acting(self.bob) as self.context:
             Draft.objects.create(slug=self.context, label=Label.objects.create(note=Note.objects.create()))
         preview = self.preview()
-        self.assertContains(preview, "public.tests_note, row")
-        self.assertNotContains(preview, "Later changes")
+        self.assertEqual(staying(preview), [("label", "still referenced", []), ("note", "still referenced", [])])
+        self.assertFalse(any(group.later_people() for group in preview.context["groups"]))
+
+    def test_a_request_that_added_a_row_of_the_pages_model_is_about_it_until_the_user_chooses_another(self):
+        with acting(self.bob) as self.context:
+            added = Note.objects.create()
+            self.place.update(name="Worse")
+        Label.objects.create(note=added)
+        preview = self.preview()
+        self.assertIn(("place", "stays with transaction", ["name"]), staying(preview))
+        self.assertContains(preview, '<option value="public.tests_note" selected>')
+        self.assertNotContains(preview, 'name="confirmed"')
+        self.confirm(self.client.post(f"{NOTES}/log/undo/", {"context": self.context, "target": ""}))
+        self.assertEqual(self.place.get().name, "Wrong")
 
     def test_the_preview_of_a_named_context_says_that_it_undoes_one_transaction(self):
         self.assertContains(self.preview(), "Undo this request?")
@@ -95,7 +131,7 @@ class Conflicts(Committed):
         self.place.update(name="Later")
         self.label.delete()
         preview = self.preview()
-        self.assertContains(preview, "Later changes conflict")
+        self.assertContains(preview, "changed since")
         self.assertNotContains(preview, 'name="confirmed"')
         self.assertEqual(headings(preview), [])
 
@@ -108,7 +144,7 @@ class Conflicts(Committed):
         self.assertContains(self.client.post(f"{NOTES}/log/undo/", {"context": self.context, "confirmed": "yes"}), "errornote")
         self.assertEqual(self.values(), ("Other", 2, "Shared"))
 
-    def test_the_offer_of_a_deferred_foreign_key_is_followed_and_the_rows_that_stay_are_listed(self):
+    def test_a_row_that_would_violate_a_deferred_foreign_key_stays_and_is_listed(self):
         orphan = Label.objects.create(note=self.note.get())
         run("""CREATE TABLE pins (id int PRIMARY KEY, label_id int NOT NULL REFERENCES "Odd Label" INITIALLY DEFERRED);
                SELECT community_core.audit_tables(tables => '{pins}')""")
@@ -118,9 +154,8 @@ class Conflicts(Committed):
             run("DELETE FROM pins")
         orphan.delete()
         preview = self.preview()
-        self.assertEqual(hidden_fields(preview)["keep_later"], ["pins.*"])
-        self.assertContains(preview, "<li>public.pins, row 1: it references a missing row")
-        self.assertRegex(preview.content.decode(), "stay as they are: <strong>[a-z.]*pins 1</strong>")
+        self.assertEqual(staying(preview), [("public.pins", "parent missing", [])])
+        self.assertContains(preview, "<td>1 row: 1</td>")
         self.confirm(preview)
         self.assertEqual(query("default", "SELECT id FROM pins"), [(2,)])
 
@@ -136,12 +171,11 @@ class Conflicts(Committed):
             run("DELETE FROM pages; DELETE FROM likes")
         run("INSERT INTO pages VALUES (2, NULL, 1, 2)")
         preview = self.preview()
-        boxes = re.findall(r'<input type="checkbox" name="skip" value="([^"]*)" required>', preview.content.decode())
-        self.assertEqual(boxes, ["check of 1 consents", "check of tree public.pages"])
+        boxes = sorted(checkboxes(preview))
+        self.assertEqual(boxes, ["1 consent", "tree public.pages"])
         self.assertContains(preview, "cannot show a withdrawal")
-        self.assertNotIn("skip", hidden_fields(preview))
-        for ticked, likes in ([], 0), (boxes[:1], 0), (boxes[1:], 0), (boxes, 1):
-            self.client.post(f"{NOTES}/log/undo/", {**hidden_fields(preview), "skip": ticked, "confirmed": "yes"})
+        for chosen, likes in ([], 0), (boxes[:1], 0), (boxes[1:], 0), (boxes, 1):
+            self.client.post(f"{NOTES}/log/undo/", {**ticked(preview), "confirm": chosen})
             self.assertEqual(query("default", "SELECT count(*) FROM likes"), [(likes,)])
 
     def test_a_long_text_shows_only_the_surroundings_of_its_change(self):

@@ -6,7 +6,7 @@ import re
 from .models import Comment, Revision, Ticket
 from .support import Committed, run
 from .test_admin import NOTES
-from .test_conflicts import hidden_fields
+from .test_conflicts import hidden_fields, staying, ticked
 
 AUDIT = "SELECT community_core.audit_tables(tables => '{tests_ticket,tests_comment}', exclude => '{tests_ticket.view_count}')"
 
@@ -36,32 +36,28 @@ class Mistakes(Committed):
 
     def press(self, preview, button):
         self.assertContains(preview, f'name="confirmed" value="{button}"')
-        self.client.post(f"{NOTES}/log/undo/", {**hidden_fields(preview), "confirmed": button})
+        self.client.post(f"{NOTES}/log/undo/", ticked(preview))
 
     def delete_a_ticket(self):
-        """Returns what a preview says about the ticket and its latest comment."""
-        comment = Comment.objects.latest("pk")
-        Ticket.objects.filter(pk=comment.ticket_id).delete()
-        return f"stay deleted: <strong>comment {comment.pk}, ticket {comment.ticket_id}</strong>."
+        Ticket.objects.filter(pk=Comment.objects.latest("pk").ticket_id).delete()
 
     def test_a_bulk_edit_is_undone_after_one_of_its_rows_was_deleted(self):
         import_tickets()
         self.request(close_tickets)
-        sentence = self.delete_a_ticket()
+        self.delete_a_ticket()
         preview = self.press_undo()
-        self.assertContains(preview, sentence)
+        self.assertEqual(staying(preview), [("ticket", "deleted since", ["state"])])
         self.assertContains(preview, "keep their present secrets", count=1)
-        self.assertNotContains(preview, "keep their current values")
         self.press(preview, "Undo the rest")
         self.assertEqual([(ticket.state, ticket.comment_set.count()) for ticket in Ticket.objects.all()], [("open", 1)] * 3)
 
     def test_an_import_is_undone_after_one_of_its_rows_was_deleted(self):
         older = Ticket.objects.create()
         self.request(import_tickets)
-        sentence = self.delete_a_ticket()
+        self.delete_a_ticket()
         preview = self.press_undo()
-        self.assertContains(preview, sentence)
-        self.press(preview, "Undo the rest")
+        self.assertContains(preview, "already reverted", count=2)
+        self.press(preview, "Confirm")
         self.assertEqual(list(Ticket.objects.all()), [older])
 
     def test_a_deletion_is_undone_after_the_statement_that_the_refusal_shows(self):
@@ -76,8 +72,8 @@ class Mistakes(Committed):
     def test_rows_that_are_not_audited_are_not_called_later_changes(self):
         self.request(lambda _request: Ticket.objects.create().revision_set.create())
         preview = self.press_undo()
-        self.assertContains(preview, "Delete or change them, and try again")
-        self.assertNotContains(preview, "Later changes")
+        self.assertContains(preview, "delete or change them, and try again")
+        self.assertEqual(staying(preview), [("ticket", "still referenced", [])])
         Revision.objects.all().delete()
         self.press(self.press_undo(), "Confirm")
         self.assertFalse(Ticket.objects.exists())

@@ -1,7 +1,7 @@
 """Adds history and undo to Django's admin. The rest of the app works without this part.
 
 `pages` has the views. They read the log through `feed`, find people and rows through `names`, and write through `undo`.
-`conflicts` reads why an undo failed, `versions` decides where Restore is offered, and `edits` reads Django's own history.
+`outcomes` arranges the preview of an undo, `versions` decides where Restore is offered, and `edits` reads Django's own history.
 """
 
 from .pages import HistoryAdmin, HistoryMixin, add_history

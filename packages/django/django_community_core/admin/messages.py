@@ -1,0 +1,43 @@
+"""Turns the database's errors and warnings into text for a page."""
+
+from collections import deque
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
+
+from django.db import DatabaseError, connections
+
+from ..database import query
+
+
+def explain(diagnostic: Any) -> str:
+    return "\n".join(filter(None, (diagnostic.message_primary, diagnostic.message_detail, diagnostic.message_hint)))
+
+
+def reason_of(error: DatabaseError) -> str:
+    diagnostic = getattr(error.__cause__, "diag", None)
+    return (diagnostic and explain(diagnostic)) or str(error)
+
+
+@contextmanager
+def collecting_warnings(using: str, warnings: list[str]) -> Iterator[None]:
+    """Adds the database's warnings to the list by the end of the block. Django discards them."""
+    query(using, "SELECT set_config('client_min_messages', 'warning', true)")
+    driver = connections[using].connection
+    is_psycopg3 = hasattr(driver, "add_notice_handler")
+
+    def collect(diagnostic: Any) -> None:
+        warnings.append(explain(diagnostic))
+
+    if is_psycopg3:
+        driver.add_notice_handler(collect)
+    else:
+        driver.notices = deque()  # psycopg2 cuts a plain list to 50 messages.
+    try:
+        yield
+    finally:
+        if is_psycopg3:
+            driver.remove_notice_handler(collect)
+        else:
+            warnings.extend(notice.partition(":")[2].strip() for notice in driver.notices)
+            driver.notices = []

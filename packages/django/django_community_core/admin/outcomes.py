@@ -1,0 +1,113 @@
+"""Arranges the result of `revert_changes` as the preview shows it."""
+
+import hashlib
+import json
+from dataclasses import dataclass, field
+
+from .names import label_of, person_of
+
+PARTIAL = "partial"
+WRITTEN = ("reverted", "partly reverted")
+MOST_KEYS = 10
+# A later release of the extension may add outcomes, which are then shown without an explanation.
+EXPLANATIONS = {
+    "changed since": "Somebody has changed this again.",
+    "deleted since": "The row no longer exists.",
+    "value taken": "Another row now has a value that must be unique.",
+    "still referenced": "Other rows refer to it. If their table is not audited, delete or change them, and try again.",
+    "parent missing": "It would refer to a deleted row.",
+    "check violated": "The former value violates a constraint.",
+    "erased": "Its values were erased from the log.",
+    "consent": "It concerns a person's consent or a match.",
+    "person": "Deleting the row would erase a person's data.",
+    "not audited": "The table is no longer audited.",
+    "stays with parent": "It belongs to a row that stays.",
+    "stays with transaction": "The change that the request was about cannot be undone.",
+}
+
+
+@dataclass
+class RevertLine:
+    """One row of revert_changes."""
+
+    table: str
+    key: str | None
+    action: str
+    columns: list[str]
+    outcome: str
+    later_entry: str | None
+    later_actor: str | None
+    confirm_with: str | None
+
+    def stays(self) -> bool:
+        return self.confirm_with == PARTIAL
+
+
+@dataclass
+class OutcomeGroup:
+    """The lines of one table that have the same outcome."""
+
+    table: str
+    outcome: str
+    lines: list[RevertLine] = field(default_factory=list)
+
+    def label(self) -> str:
+        return label_of(self.table)
+
+    def explanation(self) -> str:
+        return EXPLANATIONS.get(self.outcome, "")
+
+    def stays(self) -> bool:
+        return self.lines[0].stays()
+
+    def rows(self) -> str:
+        """Returns the number of rows and their keys. A row has a line for each transaction that changed it."""
+        keys = list(dict.fromkeys(line.key for line in self.lines if line.key is not None))
+        count = len(keys) + sum(line.key is None for line in self.lines)
+        listed = ", ".join(keys[:MOST_KEYS]) + (", …" if len(keys) > MOST_KEYS else "")
+        return f"{count} row{'' if count == 1 else 's'}" + (f": {listed}" if listed else "")
+
+    def columns(self) -> list[str]:
+        return sorted({column for line in self.lines for column in line.columns})
+
+    def later_people(self) -> list[str]:
+        actors = dict.fromkeys(line.later_actor for line in self.lines if line.later_entry)
+        return [person_of(actor).name for actor in list(actors)[:MOST_KEYS]]
+
+
+def group_by_outcome(lines: list[RevertLine]) -> list[OutcomeGroup]:
+    groups: dict[tuple[str, str], OutcomeGroup] = {}
+    for line in lines:
+        groups.setdefault((line.table, line.outcome), OutcomeGroup(line.table, line.outcome)).lines.append(line)
+    return list(groups.values())
+
+
+def confirmations_of(lines: list[RevertLine]) -> dict[str, str]:
+    """Returns the label of a checkbox for each confirmation that the lines need."""
+    items = dict.fromkeys(line.confirm_with for line in lines if line.confirm_with)
+    return {item: label_of_confirmation(item) for item in items}
+
+
+def label_of_confirmation(item: str) -> str:
+    if item == PARTIAL:
+        return (
+            "Some changes stay. I have checked that the others are correct on their own, which half of a money transfer "
+            "would not be. A count or a balance that stays must be recalculated."
+        )
+    if item.startswith("tree "):
+        return (
+            f"The restored positions in {item.removeprefix('tree ')} do not fit the other nodes. I will rebuild the tree "
+            "before it is used again, for example with rebuild() of django-mptt or fix_tree() of treebeard."
+        )
+    if item.endswith((" consent", " consents")):
+        return (
+            f"This restores {item}, and I know that none of these people has withdrawn since. The log cannot show a "
+            "withdrawal that changed nothing, nor who acted if no user was signed in."
+        )
+    return item
+
+
+def fingerprint_of_staying(lines: list[RevertLine]) -> str:
+    """Identifies what stays, in a form that is short enough for a hidden field. It is empty if nothing stays."""
+    staying = sorted(json.dumps([line.table, line.key, line.action, line.columns]) for line in lines if line.stays())
+    return hashlib.sha256("".join(staying).encode()).hexdigest() if staying else ""
