@@ -36,6 +36,13 @@
 //! writes to rollup columns with the option `protect`. The other requests a recount of a parent row
 //! that is new or has a new key, if its values may be wrong.
 //!
+//! # Copies
+//!
+//! A rollup is a *copy* if its key is unique in the child table instead of the parent table. For
+//! example, each row of `taggings`, a "link", stores `max(deleted_at IS NULL)` of the one row of
+//! `threads` that it references. The thread is then the child, and has many parents. A new link is
+//! recounted by its primary key.
+//!
 //! # States
 //!
 //! - Changed rows are **buffered** until they are applied. Rolling back a subtransaction discards
@@ -55,6 +62,7 @@
 //!   lock on its parent ([`write::queue`]), unless its transaction has already locked that row.
 //! - Without a foreign key, a child row can be inserted before its parent. So [`write::orphans`]
 //!   locks the keys of missing and new parents.
+//! - A copy locks the key of each changed thread and each new link, before any parent row.
 //! - Under REPEATABLE READ, a value that was recomputed from the child table is checked against the
 //!   latest snapshot, and a difference raises 40001. Adding to a count or sum needs no such check.
 //! - Creating or dropping a rollup locks both tables against writers ([`setup::attach`]).

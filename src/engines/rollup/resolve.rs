@@ -11,6 +11,7 @@ use super::queries::rollup_sql::{Method, RollupSql};
 use super::setup::indexes::{self, Indexes};
 use super::spec::{Rollup, RollupKind, Rollups, Sort};
 use super::write::extreme;
+use crate::attachment::table::Table;
 use crate::error::{self, rollup as errors};
 use crate::pg::catalog::column_value::base_type;
 use crate::pg::catalog::defaults;
@@ -22,6 +23,7 @@ use crate::pg::trees::expression::{Expression, with_explicit_casts};
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use std::cell::OnceCell;
+use std::collections::BTreeSet;
 
 pub const INTEGERS: [Oid; 3] = [pg_sys::INT2OID, pg_sys::INT4OID, pg_sys::INT8OID];
 const FRACTIONS: [Oid; 3] = [pg_sys::NUMERICOID, pg_sys::FLOAT4OID, pg_sys::FLOAT8OID];
@@ -83,6 +85,8 @@ fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
         compares_alike && Snapshot::Latest.run(|| own.iter().all(has))
     };
 
+    let is_copy = rollups.iter().all(|one| is_copy(one, parent.oid()));
+
     Group {
         find_key_index: Box::new(has_key_index),
         key_index: OnceCell::new(),
@@ -91,7 +95,10 @@ fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
         parent: qualified_name(&parent),
         child: child_name,
         at_commit: first.at_commit,
-        allows_orphans: referenced_index(child.oid(), parent.oid(), &first.key).is_none(),
+        allows_orphans: !is_copy && referenced_index(table, parent.oid(), &first.key).is_none(),
+        is_copy,
+        ignores_inserts: is_copy
+            && enforced_index(parent.oid(), table, &first.reversed_key()).is_some(),
         is_indexed: resolved.iter().all(is_served),
         identity: identity(&parent, &keys),
         extremes: extreme::all(rollups, &resolved, child, &parent),
@@ -100,6 +107,22 @@ fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
         reads,
         writes: rollups.iter().map(|one| one.column.clone()).collect(),
     }
+}
+
+/// Checks whether several parent rows can have the same key, as when each row of `taggings` copies
+/// a value from the row of `threads` that it references. Their primary key then tells them apart.
+pub fn is_copy(rollup: &Rollup, parent: Oid) -> bool {
+    if !rollup.kind.selects_one_row() {
+        return false;
+    }
+
+    // Most rollups use the primary key. Testing that first spares a connection's first write the
+    // query for the other unique keys.
+    let key: BTreeSet<_> = rollup.key.iter().map(|(_, key)| key.clone()).collect();
+    let identity: BTreeSet<_> = primary_key(parent).into_iter().collect();
+    !identity.is_empty()
+        && key != identity
+        && !Table::existing(parent).unique_keys(None).contains(&key)
 }
 
 pub fn primary_key(table: Oid) -> Vec<String> {
@@ -437,16 +460,23 @@ pub fn find_table(name: &str) -> Option<Oid> {
 /// Returns `None` for a partitioned parent, because a child can then reference a row that its
 /// REPEATABLE READ transaction does not see.
 pub fn referenced_index(child: Oid, parent: Oid, key: &[(String, String)]) -> Option<Oid> {
-    let pairs = key.iter().map(|(reference, key)| {
-        lookup::column_number(child, reference).zip(lookup::column_number(parent, key))
-    });
-    let pairs = pairs.collect::<Option<Vec<_>>>()?;
     if lookup::is_partitioned(parent) {
         return None;
     }
+    enforced_index(child, parent, key)
+}
 
-    let mut keys = constraints::foreign_keys(child);
-    keys.retain(|one| one.always_holds && !one.is_temporal && one.referenced == parent);
+/// Returns the unique index of `target` on `key`, if a foreign key guarantees that the rows which
+/// `table` references exist at the end of every statement. Each pair of `key` has the referencing
+/// column first.
+fn enforced_index(table: Oid, target: Oid, key: &[(String, String)]) -> Option<Oid> {
+    let pairs = key.iter().map(|(reference, key)| {
+        lookup::column_number(table, reference).zip(lookup::column_number(target, key))
+    });
+    let pairs = pairs.collect::<Option<Vec<_>>>()?;
+
+    let mut keys = constraints::foreign_keys(table);
+    keys.retain(|one| one.always_holds && !one.is_temporal && one.referenced == target);
     keys.into_iter().find_map(|one| {
         let own: Vec<_> = one
             .columns
@@ -467,11 +497,11 @@ pub fn referenced_index(child: Oid, parent: Oid, key: &[(String, String)]) -> Op
             own.iter()
                 .any(|pair| pair.0 == column.number && !pairs.contains(pair))
         };
-        let mut further = columns::all(child).into_iter().filter(is_further);
-        if !further.all(|column| constraints::has_no_nulls(child, &column)) {
+        let mut further = columns::all(table).into_iter().filter(is_further);
+        if !further.all(|column| constraints::has_no_nulls(table, &column)) {
             return None;
         }
-        constraints::unique_index(parent, &pairs.iter().map(|pair| pair.1).collect::<Vec<_>>())
+        constraints::unique_index(target, &pairs.iter().map(|pair| pair.1).collect::<Vec<_>>())
     })
 }
 

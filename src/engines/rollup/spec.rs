@@ -254,6 +254,12 @@ impl Rollup {
         )
     }
 
+    /// Returns the key with the parent's column first in each pair.
+    pub fn reversed_key(&self) -> Vec<(String, String)> {
+        let pairs = self.key.iter().cloned();
+        pairs.map(|(child, parent)| (parent, child)).collect()
+    }
+
     /// Returns a name for messages, such as `public.posts.like_count`.
     pub fn title(&self) -> String {
         format!("{}.{}", self.parent, self.column)

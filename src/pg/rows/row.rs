@@ -48,6 +48,17 @@ impl<'a> TriggerTuple<'a> {
         (!is_null).then_some(value)
     }
 
+    /// Checks whether this transaction has inserted this version of a stored row, such as the old
+    /// row of an UPDATE.
+    pub fn is_from_this_transaction(&self) -> bool {
+        // SAFETY: the tuple has a header, and every bit pattern is a valid transaction ID.
+        // TransactionIdIsCurrentTransactionId only compares it with this backend's own IDs.
+        unsafe {
+            let inserter = (*(*self.tuple).t_data).t_choice.t_heap.t_xmin;
+            pg_sys::TransactionIdIsCurrentTransactionId(inserter)
+        }
+    }
+
     /// Returns the value of a column as T, unless it is NULL or of another type.
     pub fn get<T: FromDatum + IntoDatum + 'static>(&self, column: StoredColumn) -> Option<T> {
         // SAFETY: the value has the column's type, which `try_from_datum` compares with T.

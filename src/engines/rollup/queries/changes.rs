@@ -30,7 +30,7 @@ pub struct PresentSets {
     pub has_old: bool,
     pub has_new: bool,
     /// True if inserted parent rows, or those with a changed key, are about to be recounted. `d`
-    /// excludes their child rows, which the recount covers.
+    /// excludes their child rows, which the recount covers, unless the group is a copy.
     pub has_new_parents: bool,
 }
 
@@ -81,7 +81,8 @@ impl Delta<'_> {
         let mut counts = each(&group.keys, " AND ", |_, key| {
             format!("t.{} IS DISTINCT FROM NULL", key.child)
         });
-        if self.1.has_new_parents {
+        // The recount of a new link does not cover the other links that copy from its thread.
+        if self.1.has_new_parents && !group.is_copy {
             let parents = new_parents_name(group.child_oid, group.parent_oid);
             counts += &format!(
                 " AND NOT EXISTS (SELECT FROM {parents} AS p WHERE {})",
@@ -151,13 +152,18 @@ impl Delta<'_> {
         ))
     }
 
+    /// Returns a query for the hash of each key in `d`.
+    pub fn hashes(self) -> String {
+        let hash = hash(self.0, |i| format!("d.k{i}"));
+        format!("SELECT {hash} FROM {}", self.changes())
+    }
+
     /// Returns a query for the hash of each key in `d` that has no parent row.
     pub fn orphans(self) -> String {
-        let hash = hash(self.0, |i| format!("d.k{i}"));
-        let changes = self.changes();
+        let hashes = self.hashes();
         let all = self.0.all_parents();
         let refers = self.refers_to("d");
-        format!("SELECT {hash} FROM {changes} WHERE NOT EXISTS (SELECT {all} WHERE {refers})")
+        format!("{hashes} WHERE NOT EXISTS (SELECT {all} WHERE {refers})")
     }
 
     /// Returns the UPDATE that applies the changes. The parent rows must already be locked.
@@ -302,7 +308,13 @@ pub fn hash(group: &Group, column: impl Fn(usize) -> String) -> String {
         Some(common) => format!("{}::{}", column(i), type_name(common, -1)),
         None => "0".to_owned(),
     });
-    format!("hash_record_extended(ROW({columns}), 0)")
+    // If `taggings` copies from both `threads` and `tags`, thread 7 and tag 7 need separate locks.
+    let seed = if group.is_copy {
+        group.child_oid.to_u32()
+    } else {
+        0
+    };
+    format!("hash_record_extended(ROW({columns}), {seed})")
 }
 
 /// Returns a query that locks the affected rows of one parent table in key order. It yields the

@@ -6,7 +6,7 @@ use super::{inspect, recount};
 use crate::attachment::table::Table;
 use crate::attachment::{check, store};
 use crate::engines::rollup::queries::changes::{self, Delta, PresentSets, row_names};
-use crate::engines::rollup::queries::group::{ALL_DIGITS, Group, each};
+use crate::engines::rollup::queries::group::{ALL_DIGITS, Group};
 use crate::engines::rollup::resolve::groups;
 use crate::engines::rollup::spec::Rollups;
 use crate::engines::rollup::write::levels;
@@ -121,9 +121,7 @@ pub fn of_parent(parent: &Table, added: &[Oid]) -> bool {
 }
 
 fn recount_parents(group: &Group, rows: &str) {
-    let is_it = each(&group.keys, " AND ", |_, key| {
-        format!("p.{0} {1} n.{0}", key.parent, key.parents_equal)
-    });
+    let is_it = group.is_new_parent();
     let is_new = format!("EXISTS (SELECT FROM ({rows}) AS n WHERE {is_it})");
     let can_lack_key = group.can_lack_key();
     let without_key = can_lack_key.then(|| group.lacks_key());

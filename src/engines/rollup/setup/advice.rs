@@ -6,7 +6,7 @@ use super::indexes::Indexes;
 use crate::engines::rollup::queries::group::Group;
 use crate::engines::rollup::queries::rollup_sql::Method;
 use crate::engines::rollup::registry::{self, rollups_of};
-use crate::engines::rollup::resolve::{INTEGERS, find_table};
+use crate::engines::rollup::resolve::{INTEGERS, find_table, is_copy};
 use crate::engines::rollup::spec::{Rollup, RollupKind};
 use crate::error::rollup as errors;
 use crate::pg::catalog::constraints::{self, KeyAction};
@@ -41,10 +41,21 @@ pub fn warn_of_writers(rollup: &Rollup, child: Oid, parent: Oid) {
     }
 }
 
-pub fn warn_of_missing_index(rollup: &Rollup, child: Oid) {
-    let child = open(child);
-    if let Some(statement) = Indexes::of(rollup, &child).missing() {
-        errors::missing_index(&rollup.title(), &qualified_name(&child), &statement)
+pub fn warn_of_missing_index(rollup: &Rollup, child: Oid, parent: Oid) {
+    // A copy searches the parent table for the links of a thread. That needs the same index as a
+    // count of those links.
+    let count_of_links = Rollup {
+        key: rollup.reversed_key(),
+        ..Rollup::default()
+    };
+    let (search, table) = if is_copy(rollup, parent) {
+        (&count_of_links, open(parent))
+    } else {
+        (rollup, open(child))
+    };
+
+    if let Some(statement) = Indexes::of(search, &table).missing() {
+        errors::missing_index(&rollup.title(), &qualified_name(&table), &statement)
             .report(PgLogLevel::WARNING);
     }
 }

@@ -4,6 +4,7 @@
 use crate::attachment::names::parse_expression;
 use crate::attachment::problem::{ProblemCollector, are_comparable};
 use crate::attachment::table::{Table, TableColumn};
+use crate::engines::rollup::resolve::primary_key;
 use crate::engines::rollup::spec::{PARENT, PROTECT, Rollup, RollupKind};
 use crate::error::rollup as errors;
 use crate::pg::catalog::columns;
@@ -183,7 +184,8 @@ fn check_expression(check: &mut ProblemCollector, sql: &str) -> Option<Expressio
 }
 
 /// Requires a unique constraint or index on the parent's key that is neither deferrable nor
-/// temporal, and types that can be compared with the child's referencing columns.
+/// temporal, unless the rollup is a copy. Also requires types that can be compared with the child's
+/// referencing columns.
 fn check_key(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) -> Option<()> {
     let key: Vec<_> = rollup.key.iter().map(|(_, key)| key.clone()).collect();
     let mut foreign_keys = constraints::foreign_keys(check.table.oid).into_iter();
@@ -194,7 +196,7 @@ fn check_key(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) -> O
     }) {
         check.refuse(errors::temporal_key(&temporal.name(), &rollup.parent));
     } else if !check.is_unique(parent, &key) {
-        check.refuse(errors::key_not_unique(&key.join(", "), &rollup.parent));
+        check_copy(check, rollup, parent, &key.join(", "));
     }
 
     for (reference, key) in &rollup.key {
@@ -211,6 +213,24 @@ fn check_key(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) -> O
         }
     }
     Some(())
+}
+
+/// Checks a rollup whose `key` is not unique in the parent. It must copy a value from the one child
+/// row that a parent references, and each parent needs a primary key by which it can be recounted.
+fn check_copy(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table, key: &str) {
+    let child_key = rollup.key.iter().map(|(column, _)| column);
+    if !rollup.kind.selects_one_row() || !check.is_unique(check.table, child_key) {
+        return check.refuse(errors::key_not_unique(key, &rollup.parent));
+    }
+
+    let identity = primary_key(parent.oid);
+    if identity.is_empty() || identity.contains(&rollup.column) {
+        check.refuse(errors::copy_without_identity(
+            key,
+            &rollup.parent,
+            &rollup.column,
+        ));
+    }
 }
 
 fn check_filter(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) {

@@ -346,10 +346,9 @@ fn update_parent_table(batches: &[ChildRows]) {
                 .run(|| {
                     // Lock the parent rows of all batches first. Locking batch by batch would not
                     // acquire them in key order.
-                    ParentTarget::lock_together(
-                        connection,
-                        same_owner.iter().map(|batch| (batch.target, batch.changes)),
-                    );
+                    let all = same_owner.iter().map(|batch| (batch.target, batch.changes));
+                    ParentTarget::lock_copied_keys(connection, same_owner[0].parent(), all.clone());
+                    ParentTarget::lock_together(connection, all);
                     for batch in same_owner {
                         batch.update_parents(connection);
                     }

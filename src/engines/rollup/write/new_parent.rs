@@ -5,14 +5,17 @@
 //! recount.
 //!
 //! Of a statement's rows that need a recount, the first is normally recounted immediately, and the
-//! others together when the statement ends. If the application has an AFTER STATEMENT trigger on
-//! the parent table, they are recounted one by one instead, so that this trigger sees the correct
-//! values. Rollups with `at_commit` are recounted at the commit.
+//! others together when the statement ends. In a table with a copied value, the first waits too. If
+//! the application has an AFTER STATEMENT trigger on the parent table, they are recounted one by
+//! one instead, so that this trigger sees the correct values. Rollups with `at_commit` are
+//! recounted at the commit.
 
 use super::child_triggers;
 use super::levels::{self, ApplyScope};
 use crate::engines::rollup::registry::{children_of, rollups_of};
-use crate::engines::rollup::resolve::{empty_value, find_table, is_partition, referenced_index};
+use crate::engines::rollup::resolve::{
+    empty_value, find_table, is_copy, is_partition, primary_key, referenced_index,
+};
 use crate::engines::rollup::spec::Rollup;
 use crate::pg::catalog::column_value;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
@@ -56,7 +59,11 @@ struct ChildRollups {
     /// The parent columns that the child rows reference, such as `id`. Changing one requires a
     /// recount.
     key: Vec<StoredColumn>,
-    key_names: Vec<String>,
+    /// The primary key if a rollup is a copy, and otherwise empty. It distinguishes a new link from
+    /// the other links of its thread.
+    identity: Vec<StoredColumn>,
+    /// The names of the columns in `key` and `identity`, which are buffered for a recount.
+    buffered_names: Vec<String>,
     columns: Vec<RollupColumn>,
     /// The subtransaction and command id of the statement that last requested a recount. If the
     /// next request has the same ids, that statement writes several parent rows, and the remaining
@@ -110,7 +117,10 @@ pub fn parent_changed<'a>(
         .iter()
         .filter(|of_child| of_child.needs_recount(trigger, old.as_ref(), &new))
     {
-        let is_postponed = of_child.postpone_recount(trigger);
+        // Most statements write one row, so recount the first immediately. In a table with a copy,
+        // that would lock the first row's key before the statement's other keys are sorted.
+        let is_postponed = (of_child.is_repeated_request() || plan.has_copy())
+            && of_child.postpone_recount(trigger);
         of_child.buffer_for_recount(trigger);
         if !is_postponed {
             levels::apply(ApplyScope::Due(of_child.child), Vec::new());
@@ -163,6 +173,10 @@ impl ParentRollups {
         }
     }
 
+    fn has_copy(&self) -> bool {
+        self.children.iter().any(|one| !one.identity.is_empty())
+    }
+
     /// Resets the protected rollup columns of `new`: to their old values in an UPDATE, and to the
     /// values for no children in an INSERT. A foreign key action, such as SET NULL on
     /// `last_comment_id`, is let through, because the old value references a row that no longer
@@ -202,6 +216,14 @@ impl ChildRollups {
         key_names.sort_by(Ord::cmp);
         key_names.dedup();
 
+        let identity = if rollups.iter().any(|one| is_copy(one, parent.oid())) {
+            primary_key(parent.oid())
+        } else {
+            Vec::new()
+        };
+        let buffered_names: BTreeSet<_> = key_names.iter().chain(&identity).cloned().collect();
+        let stored = |name: &String| stored_column(&catalog::column(table, name));
+
         let rollup_column = |rollup: &Rollup| {
             let column = catalog::column(table, &rollup.column);
             let (base, modifier) = column_value::base_type(column.type_oid, column.type_mod);
@@ -230,11 +252,9 @@ impl ChildRollups {
                 .into_iter()
                 .map(|key| referenced_index(child, parent.oid(), key))
                 .collect(),
-            key: key_names
-                .iter()
-                .map(|name| stored_column(&catalog::column(table, name)))
-                .collect(),
-            key_names,
+            key: key_names.iter().map(stored).collect(),
+            identity: identity.iter().map(stored).collect(),
+            buffered_names: buffered_names.into_iter().collect(),
             last_query: Cell::default(),
             columns: rollups.iter().map(rollup_column).collect(),
         }
@@ -246,7 +266,7 @@ impl ChildRollups {
         levels::buffer_for(self.at_commit).add_target_row(
             self.buffer_key(),
             trigger,
-            &self.key_names,
+            &self.buffered_names,
         );
     }
 
@@ -257,16 +277,22 @@ impl ChildRollups {
         }
     }
 
-    /// Returns true if this row will be recounted later, together with the statement's other rows,
-    /// and schedules that if necessary. Returns false for the first row, because most statements
-    /// have no second. Also returns false in a trigger that a rollup's UPDATE has fired, or if the
-    /// application's AFTER STATEMENT trigger would run before a newly scheduled recount.
-    fn postpone_recount(&self, trigger: &PgTrigger) -> bool {
+    /// Records that the current statement requests a recount, and returns true if it has already
+    /// requested one for another row.
+    fn is_repeated_request(&self) -> bool {
         let query = Some((
             transaction::current_subtransaction(),
             open_statements::command(),
         ));
-        if self.last_query.replace(query) != query || levels::is_running() {
+        self.last_query.replace(query) == query
+    }
+
+    /// Returns true if this row will be recounted later, together with the statement's other rows,
+    /// and schedules that if necessary. Returns false in a trigger that a rollup's UPDATE has
+    /// fired, or if the application's AFTER STATEMENT trigger would run before a newly scheduled
+    /// recount.
+    fn postpone_recount(&self, trigger: &PgTrigger) -> bool {
+        if levels::is_running() {
             return false;
         }
 
@@ -307,7 +333,14 @@ impl ChildRollups {
     ) -> bool {
         let differs = |column: StoredColumn, value| !is_same(column, new.value(column), value);
         match old {
-            Some(old) => self.key.iter().any(|key| differs(*key, old.value(*key))),
+            Some(old) => {
+                // A link that this transaction has written may still await its recount, under its
+                // old primary key. Older links are correct. Locking their keys could deadlock with
+                // a change of their thread, which holds the key and waits for the row.
+                let is_changed = |column: &StoredColumn| differs(*column, old.value(*column));
+                self.key.iter().any(is_changed)
+                    || self.identity.iter().any(is_changed) && old.is_from_this_transaction()
+            }
             None => {
                 let is_reused = |index: &Oid| reused_key::is_reused(trigger, *index);
                 self.indexes

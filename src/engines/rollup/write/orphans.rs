@@ -13,11 +13,15 @@ use pgrx::pg_sys::Oid;
 /// those in ascending order until the transaction ends. Returns each query's row count. `rows` is
 /// the number of changed rows, for choosing a plan.
 pub fn lock(connection: &Connection, parent: Oid, hashes: &[&Statement], rows: i64) -> Vec<usize> {
+    let read = |one: &&Statement| read_keys(connection, one, rows);
+    let keys: Vec<_> = hashes.iter().map(read).collect();
+    key_lock::acquire(parent, keys.concat());
+    keys.iter().map(Vec::len).collect()
+}
+
+/// Runs the query `hashes`, and returns the hashed keys that it yields.
+pub fn read_keys(connection: &Connection, hashes: &Statement, rows: i64) -> Vec<i64> {
     let mut keys = Vec::new();
-    let read = |one: &&Statement| {
-        connection.for_each(one.sized(rows), &[], |row| keys.extend(row.get::<i64>(1)))
-    };
-    let found = hashes.iter().map(read).collect();
-    key_lock::acquire(parent, keys);
-    found
+    connection.for_each(hashes.sized(rows), &[], |row| keys.push(row.value(1)));
+    keys
 }
