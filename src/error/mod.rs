@@ -76,6 +76,9 @@ errors! {
     undefined_column(table: &str, column: &str) ERRCODE_UNDEFINED_COLUMN,
         "column \"{column}\" of table {table} does not exist",
         "Pass the name as \\d {table} lists it, with its capitals and without double quotes.";
+    unquoted_column(reason: &str, quoted: &str) ERRCODE_UNDEFINED_COLUMN,
+        "{reason}",
+        "Write {quoted} with its double quotes, because PostgreSQL converts other names to lower case.";
     closed_cursor() ERRCODE_INVALID_CURSOR_STATE,
         "the cursor of a function of community_core was closed before its last row",
         "Call the function in FROM, which reads all rows at once.";

@@ -87,7 +87,7 @@ use crate::pg::rows::moved_rows;
 use crate::pg::trees::expression::Expression;
 use pgrx::prelude::*;
 use repair::{inspect, sample};
-use setup::{attach, key};
+use setup::{attach, key, other_table};
 use write::{child_triggers, new_parent};
 
 type TriggerResult<'a> = Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgTriggerError>;
@@ -177,7 +177,8 @@ fn create(
         counter.parent.clone_from(&parent_name);
         counter.key.clone_from(&key);
         if let Some(filter) = &mut counter.filter {
-            *filter = Expression::of_condition("filter", filter, &catalog::open(child)).sql;
+            let parse = || Expression::of_condition("filter", filter, &catalog::open(child));
+            *filter = other_table::with_hint(filter, child, parse).sql;
         }
     }
 

@@ -114,12 +114,13 @@ SELECT indexrelid::regclass::text FROM pg_index
 WHERE indrelid = $1 AND indisunique AND indpred IS NULL AND indexprs IS NULL AND NOT (indkey::int2[])[:indnkeyatts - 1] <@ $2
 ORDER BY 1 LIMIT 1";
 
-/// Warns if an ORM's UPDATE of all columns of a parent can deadlock with the INSERT of a child.
+/// Raises a NOTICE if an ORM's UPDATE of all columns of a parent can deadlock with the INSERT of a
+/// child. It is no warning, because most parents have a second unique key, such as a slug.
 ///
 /// The option `protect` adds a BEFORE UPDATE trigger. PostgreSQL then locks the row FOR UPDATE
 /// whenever SET lists a unique column, even an unchanged one. That conflicts with the lock of the
 /// child's foreign key, unless the key is deferred.
-pub fn warn_of_whole_row_saves(rollup: &Rollup, child: Oid, parent: Oid) {
+pub fn report_whole_row_saves(rollup: &Rollup, child: Oid, parent: Oid) {
     for key in constraints::foreign_keys(child) {
         let names = key.column_names();
         let is_own =
@@ -134,7 +135,7 @@ pub fn warn_of_whole_row_saves(rollup: &Rollup, child: Oid, parent: Oid) {
         for index in query::values::<String>(SECOND_KEY, &[parent.into(), unsaved.into()]) {
             let child = qualified_name(&open(child));
             errors::whole_row_save(&rollup.parent, &index, &child, &quote_ident(&key.name()))
-                .report(PgLogLevel::WARNING);
+                .report(PgLogLevel::NOTICE);
         }
     }
 }

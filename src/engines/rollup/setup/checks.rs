@@ -1,6 +1,7 @@
 //! Checks whether a rollup's definition fits its parent and child tables. `create_rollup`, the
 //! commit of a migration and `status()` all use these checks. `check.table` is the child table.
 
+use super::other_table;
 use crate::attachment::names::parse_expression;
 use crate::attachment::problem::{ProblemCollector, are_comparable};
 use crate::attachment::table::{Table, TableColumn};
@@ -71,8 +72,13 @@ fn refuse_emptied(check: &mut ProblemCollector, table: &Table) {
     }
 }
 
-/// Returns the category of the type $1, such as `N` for numbers or `S` for strings.
-const CATEGORY: &str = "SELECT typcategory::text FROM pg_type WHERE oid = $1";
+/// Returns the category of a type, such as `A` for arrays or `S` for strings.
+fn category(type_oid: Oid) -> String {
+    let sql = "SELECT typcategory::text FROM pg_type WHERE oid = $1";
+    Snapshot::Latest
+        .run(|| query::values::<String>(sql, &[type_oid.into()]))
+        .concat()
+}
 
 fn check_column(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) -> Option<()> {
     let name = &rollup.column;
@@ -152,11 +158,6 @@ fn check_argument(
     // `min`, `max`, `first` and `last` cast a child's value to the column's type. Require an
     // immutable cast, either within one type category or to a string type.
     if rollup.kind.selects_one_row() && base != column.base_type {
-        let category = |of: Oid| {
-            Snapshot::Latest
-                .run(|| query::values::<String>(CATEGORY, &[of.into()]))
-                .concat()
-        };
         let cast = || format!("({sql})::{}", catalog::type_name(column.base_type, -1));
         if ![category(base), "S".to_owned()].contains(&category(column.base_type))
             || !parse_expression(check.table, cast).is_ok_and(|cast| cast.is_immutable)
@@ -176,7 +177,10 @@ fn check_argument(
 /// column. Returns `None` if it cannot be parsed.
 fn check_expression(check: &mut ProblemCollector, sql: &str) -> Option<Expression> {
     let parsed = parse_expression(check.table, || sql.to_owned()).ok()?;
-    if !parsed.is_immutable {
+    if parsed.has_subquery {
+        let call = other_table::copying_call(sql, check.table.oid);
+        check.refuse(errors::subquery(sql, &call));
+    } else if !parsed.is_immutable {
         check.refuse(errors::filter_not_immutable(sql));
     }
     check.expect_stored_columns(|_, number| parsed.columns.contains(&number));
@@ -203,7 +207,13 @@ fn check_key(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) -> O
         let reference = check.table.column(reference)?;
         let key = parent.column(key)?;
         if !are_comparable(&key, &reference) {
-            check.refuse(errors::keys_do_not_compare(
+            let is_list = category(reference.base_type) == "A" && category(key.base_type) != "A";
+            let mismatch = if is_list {
+                errors::array_key
+            } else {
+                errors::keys_do_not_compare
+            };
+            check.refuse(mismatch(
                 &reference.name,
                 &reference.table,
                 &reference.type_name,
