@@ -1,15 +1,24 @@
-//! Reads the definitions of rollups from trigger arguments. If `posts` counts `likes`, the triggers
-//! on the child table `likes` list the rollups, and those on the parent table `posts` list its
-//! child tables.
+//! Reads and updates the definitions of rollups in trigger arguments. If `posts` counts `likes`, the
+//! triggers on the child table `likes` list the rollups, and those on the parent table `posts` list
+//! its child tables.
 
 use super::resolve::find_table;
 use super::spec::{CHILD, Children, Rollup, Rollups};
-use crate::attachment::{store, trigger};
+use crate::attachment::feature::TriggerArgument;
+use crate::attachment::{partitions, store, trigger};
 use crate::pg::catalog::constraints;
 use pgrx::pg_sys::Oid;
 
 pub fn rollups_of(child: Oid) -> Rollups {
     store::read(child).unwrap_or_default()
+}
+
+/// Stores `spec` in the existing triggers of `child` and of its partitions.
+pub fn update_argument(child: Oid, spec: &Rollups) {
+    for mut attachment in store::attachments::<Rollups>(child) {
+        attachment.spec = spec.boxed();
+        partitions::write(&attachment);
+    }
 }
 
 /// Returns true if the BEFORE STATEMENT trigger `maintain_counter_start` exists and is enabled.

@@ -67,6 +67,20 @@ pub struct Rollup {
     /// as by `validate_rollups`.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub pending: bool,
+    /// `status()` reports these until the next create call for the column.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub doubts: Vec<Doubt>,
+}
+
+/// Why `create_rollup` suspects that it has accepted a wrong definition. It has no values from the
+/// tables, because every role can read a trigger's argument.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Doubt {
+    /// The call had no `parent_key`, and the parent's primary key may be unrelated to `child_key`.
+    AssumedKey,
+    /// The first recount left less than half of the total that the column had stored.
+    LowerTotal,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -252,6 +266,10 @@ impl Rollup {
             filter.unwrap_or_default(),
             String::from_iter(options)
         )
+    }
+
+    pub fn has_column_of(&self, other: &Rollup) -> bool {
+        self.parent == other.parent && self.column == other.column
     }
 
     /// Returns the key with the parent's column first in each pair.

@@ -8,10 +8,10 @@
 
 use super::{inspect, recount};
 use crate::attachment::feature::TriggerArgument;
+use crate::attachment::store;
 use crate::attachment::table::Table;
-use crate::attachment::{partitions, store};
 use crate::engines::rollup::queries::group::{Group, each};
-use crate::engines::rollup::registry::rollups_of;
+use crate::engines::rollup::registry::{self, rollups_of};
 use crate::engines::rollup::resolve::{find_table, groups};
 use crate::engines::rollup::spec::{Rollup, Rollups};
 use crate::engines::rollup::write::child_triggers;
@@ -250,11 +250,7 @@ fn mark_validated(child: &Table, validated: &Rollups) {
     {
         rollup.pending = false;
     }
-
-    for mut attachment in store::attachments::<Rollups>(child.oid) {
-        attachment.spec = spec.boxed();
-        partitions::write(&attachment);
-    }
+    registry::update_argument(child.oid, &spec);
 }
 
 /// Returns the current user's parent tables that have a pending rollup. Acquires no lock.
