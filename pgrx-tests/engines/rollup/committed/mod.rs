@@ -1,5 +1,6 @@
 //! Claims about the counter that one connection cannot show.
 
+mod copies;
 mod life;
 mod lock_order;
 mod queue;
