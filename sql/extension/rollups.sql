@@ -52,6 +52,9 @@ path. It also warns if the column has a unique index, has a foreign key that can
 integer column that stores an average. Finally, it warns if rollups form a cycle of tables, if the parent's rollups
 differ in `at_commit`, or if a literal such as `'now'` or `'today'` becomes a fixed time.
 
+Two more warnings are repeated by `status()` until the next call for the column: the first rollup of a count or sum has
+removed more than half of the column's total, or the primary key was assumed as `parent_key` and may be the wrong key.
+
 Arguments:
 - parent: The table that stores the value.
 - column: The parent's column that stores the value. Without child rows, a count or sum is 0. Other aggregates use the
@@ -65,6 +68,9 @@ Arguments:
   between the tables. Without a foreign key, `child_key` is required, and `parent_key` defaults to the primary key.
   If that key is an identity or has a volatile default, as in `user_stats (id serial, user_id UNIQUE REFERENCES users)`, a
   unique foreign key to the columns that `child_key` references is used instead. The call warns if there is none.
+  To copy a value from a referenced row, pass that row's table as the child, and both keys. `parent_key` need not be unique
+  for `min`, `max`, `first` and `last`, if `child_key` is unique, and the parent has a primary key that is not deferrable
+  and excludes the column.
 - filter: A condition on the child's columns. Only matching rows are included. NULL includes all rows. If the
   aggregate has FILTER too, a row must match both conditions.
 - protect: Ignore any value that an INSERT or UPDATE assigns to the column, even from the owner. Foreign key actions
@@ -85,8 +91,10 @@ Errors:
 - 42703: A column does not exist.
 - 42710: The column already aggregates other rows.
 - 42804: A column or a value has the wrong type.
-- 42830: The tables do not have exactly one foreign key, or the parent's key is ambiguous or not unique.
-- 42P17: An expression is not immutable.
+- 42830: The tables do not have exactly one foreign key, or the parent's key is ambiguous, or it is not unique and the
+  rollup cannot copy a value.
+- 42P01: An expression refers to another table.
+- 42P17: An expression is not immutable, or has a subquery.
 - 55P03: Concurrent transactions kept the tables from being free together.
 
 Example:
