@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Measures nested rollups, the aggregates max and last, and updates that affect no rollup. The
-# alternative is a PL/pgSQL row trigger. Autovacuum is on, and commits do not wait for the disk.
+# Measures nested rollups, the aggregates max and last, copied values, and updates that affect no
+# rollup. The alternative is a PL/pgSQL row trigger, which for a copy has a cascading foreign key.
+# Autovacuum is on, and commits do not wait for the disk.
 # usage: benches/counter_schemas.sh        PG_CONFIG says which PostgreSQL; ROUNDS, WRITES and SIBLINGS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -28,7 +29,30 @@ INSERT INTO topics SELECT n, repeat('x', 100) FROM generate_series(1, 1000) AS n
 INSERT INTO replies (topic_id, author, at) SELECT 1 + n % 1000, n, now() - n * interval '1 minute' FROM generate_series(1, 10000) AS n;
 SQL
 done
+# Each tag counts its links to live threads. Of the 2,000 threads, the first half has five links each, and the second gets new ones.
+for variant in copied cascaded; do
+    psql -c "CREATE SCHEMA $variant" -c "SET search_path = $variant" -o /dev/null -f - <<'SQL'
+CREATE TABLE threads (id int PRIMARY KEY, title text, is_live boolean NOT NULL DEFAULT true);
+CREATE TABLE tags (id int PRIMARY KEY, used int NOT NULL DEFAULT 0);
+CREATE TABLE taggings (id serial PRIMARY KEY, thread_id int NOT NULL REFERENCES threads, tag_id int NOT NULL REFERENCES tags, is_live boolean);
+CREATE INDEX ON taggings (thread_id);
+CREATE INDEX ON taggings (tag_id);
+INSERT INTO threads SELECT n, repeat('x', 100) FROM generate_series(1, 2000) AS n;
+INSERT INTO tags SELECT generate_series(1, 1000);
+INSERT INTO taggings (thread_id, tag_id, is_live) SELECT 1 + n / 5, 1 + n % 1000, true FROM generate_series(0, 4999) AS n;
+SELECT community_core.create_rollup('tags', 'used', 'count(*) FILTER (WHERE is_live)', 'taggings');
+SQL
+done
 psql -o /dev/null -v siblings="$siblings" <<'SQL'
+SELECT community_core.create_rollup('copied.taggings', 'is_live', 'max(is_live)', 'copied.threads', '{id}', '{thread_id}');
+ALTER TABLE cascaded.threads ADD UNIQUE (id, is_live);
+ALTER TABLE cascaded.taggings ADD FOREIGN KEY (thread_id, is_live) REFERENCES cascaded.threads (id, is_live) ON UPDATE CASCADE ON DELETE CASCADE;
+CREATE FUNCTION cascaded.copy() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER SET search_path = cascaded, pg_temp AS $$ BEGIN
+    SELECT is_live INTO NEW.is_live FROM threads WHERE id = NEW.thread_id FOR KEY SHARE;
+    RETURN NEW;
+END $$;
+CREATE TRIGGER copy BEFORE INSERT OR UPDATE OF thread_id, is_live ON cascaded.taggings FOR EACH ROW EXECUTE FUNCTION cascaded.copy();
+
 SELECT community_core.create_rollup('engine.posts', 'comments', 'count(*)', 'engine.comments');
 SELECT community_core.create_rollup('engine.topics', 'last_at', 'max(at)', 'engine.replies');
 SELECT community_core.create_rollup('engine.topics', 'last_author', 'last(author ORDER BY at)', 'engine.replies');
@@ -104,6 +128,10 @@ for _ in $(seq "$rounds"); do
         processor_time 100 "$writes" "INSERT INTO $variant.replies (topic_id, author) VALUES ($(any 1000), $(any 1000))" >>"$cluster/last.$variant"
         first_write "$variant" >>"$cluster/first.$variant"
     done
+    for variant in copied cascaded; do
+        processor_time 100 "$writes" "INSERT INTO $variant.taggings (thread_id, tag_id) VALUES (1000 + $(any 1000), $(any 1000))" >>"$cluster/link.$variant"
+        processor_time 100 "$writes" "UPDATE $variant.threads SET is_live = NOT is_live WHERE id = $(any 1000)" >>"$cluster/value.$variant"
+    done
     # Few writes, which are deleted again, so that the small board stays small.
     for board in 1 2; do
         processor_time 10 50 "INSERT INTO few.topics (board_id, score) VALUES ($board, -1)" >>"$cluster/siblings.$board"
@@ -136,6 +164,8 @@ report_row counter_schemas 'single inserts over three levels, 6 clients: deadloc
 compare "an edit of a child's unrelated column, CPU" 'row trigger, UPDATE OF' edit.engine edit.per_row '<= 1.4'
 compare 'one insert under max and last, CPU' 'PL/pgSQL row trigger' last.engine last.per_row '<= 1.5'
 compare "one insert under max, 5 parents, $siblings siblings" '100 siblings' siblings.1 siblings.2 '<= 1.5'
+compare 'one new link with a copied value, CPU' 'trigger and cascade' link.copied link.cascaded '<= 3'
+compare 'a change of a value that 5 links copy, CPU' 'trigger and cascade' value.copied value.cascaded '<= 2'
 compare "a connection's first write, CPU" 'PL/pgSQL row trigger' first.engine first.per_row
 compare "a connection's first write, both preloaded, CPU" 'PL/pgSQL row trigger' preloaded.engine preloaded.per_row
 compare 'one insert under last alone, CPU' 'PL/pgSQL row trigger' alone.engine alone.per_row
