@@ -1,6 +1,6 @@
-//! Reads and updates the definitions of rollups in trigger arguments. If `posts` counts `likes`, the
-//! triggers on the child table `likes` list the rollups, and those on the parent table `posts` list
-//! its child tables.
+//! Reads and updates the definitions of rollups in trigger arguments. If `posts` counts `likes`,
+//! the triggers on the child table `likes` list the rollups, and those on the parent table `posts`
+//! list its child tables.
 
 use super::resolve::find_table;
 use super::spec::{CHILD, Children, Rollup, Rollups};
