@@ -66,6 +66,7 @@ class Conflicts(Committed):
             ],
         )
         self.assertEqual(checkboxes(preview), ["partial"])
+        self.assertEqual(preview.context["warnings"], [])
         self.client.post(f"{NOTES}/log/undo/", {**ticked(preview), "confirm": []})
         self.assertEqual(self.values(), ("Later", 2, "Wrong"))
         self.confirm(preview)
@@ -155,7 +156,7 @@ class Conflicts(Committed):
         orphan.delete()
         preview = self.preview()
         self.assertEqual(staying(preview), [("public.pins", "parent missing", [])])
-        self.assertContains(preview, "<td>1 row: 1</td>")
+        self.assertContains(preview, "<td>1 row (key 1)</td>")
         self.confirm(preview)
         self.assertEqual(query("default", "SELECT id FROM pins"), [(2,)])
 

@@ -65,7 +65,8 @@ class OutcomeGroup:
         keys = list(dict.fromkeys(line.key for line in self.lines if line.key is not None))
         count = len(keys) + sum(line.key is None for line in self.lines)
         listed = ", ".join(keys[:MOST_KEYS]) + (", …" if len(keys) > MOST_KEYS else "")
-        return f"{count} row{'' if count == 1 else 's'}" + (f": {listed}" if listed else "")
+        plural = "" if count == 1 else "s"
+        return f"{count} row{plural}" + (f" (key{plural} {listed})" if listed else "")
 
     def columns(self) -> list[str]:
         return sorted({column for line in self.lines for column in line.columns})
