@@ -2,8 +2,9 @@
 
 /// The functions of PostgreSQL that `src/pg/unwinding/` wraps.
 const WRAPPED: &str = "
-    CopyErrorData DecrTupleDescRefCount errfinish FreeExecutorState MemoryContextDelete pfree
-    RelationClose relation_close SPI_cursor_close SPI_finish";
+    CopyErrorData DecrTupleDescRefCount errfinish errstart FreeExecutorState MemoryContextDelete
+    MemoryContextRegisterResetCallback pfree RelationClose relation_close SPI_cursor_close
+    SPI_finish";
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");

@@ -46,6 +46,7 @@ extension_sql_file!("../sql/extension/finalize.sql", name = "finalize", finalize
 #[pg_guard]
 pub extern "C-unwind" fn _PG_init() {
     pg::backtrace::disable();
+    pg::unwinding::prepare();
     settings::register();
     engines::input::quota_settings::register();
     settings::warn_of_misspelled();

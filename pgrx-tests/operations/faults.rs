@@ -340,8 +340,7 @@ fn starve(pid: i32) -> bool {
     limited.is_ok_and(|status| status.success())
 }
 
-/// Postgres' own allocations fail with 53200. Rust's cannot fail but by ending the process, as the
-/// kernel's out-of-memory killer would; then the server recovers.
+/// The statement fails with 53200, or its session ends.
 #[test]
 fn one_backend_that_runs_out_of_memory_leaves_nothing_half_done() {
     let place = Place::new(&["fsync = off", "max_wal_size = 128MB"]);

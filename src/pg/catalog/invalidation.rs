@@ -2,6 +2,7 @@
 //! them right after it acquires a new lock on a table, so the caches then reflect all DDL that was
 //! committed before.
 
+use crate::pg::allocator;
 use pgrx::{pg_guard, pg_sys};
 use rustc_hash::FxHashSet;
 use std::cell::{Cell, RefCell};
@@ -16,7 +17,7 @@ pub enum Change {
 
 pub trait Watcher {
     /// Handles an invalidation. PostgreSQL can deliver one whenever it acquires a lock, even while
-    /// the watcher is building a cache entry.
+    /// the watcher is building a cache entry. An abort delivers them too, so this must not allocate.
     fn changed(&self, change: Change);
 }
 
@@ -104,11 +105,19 @@ fn listen() {
 
 #[pg_guard]
 unsafe extern "C-unwind" fn table_changed(_argument: pg_sys::Datum, table: pg_sys::Oid) {
-    CHANGED.with_borrow_mut(|changed| match changed {
-        Some(tables) if table != pg_sys::InvalidOid && tables.len() < MOST_CHANGED => {
+    if allocator::is_exiting() {
+        return;
+    }
+    CHANGED.with_borrow_mut(|changed| {
+        if let Some(tables) = changed
+            && table != pg_sys::InvalidOid
+            && tables.len() < MOST_CHANGED
+            && allocator::fallible(|| tables.try_reserve(1)).is_ok()
+        {
             tables.insert(table);
+        } else {
+            *changed = None;
         }
-        _ => *changed = None,
     });
     tell_all(if table == pg_sys::InvalidOid || table == TYPES_CHANGED {
         Change::Other
@@ -119,7 +128,9 @@ unsafe extern "C-unwind" fn table_changed(_argument: pg_sys::Datum, table: pg_sy
 
 #[pg_guard]
 unsafe extern "C-unwind" fn other_changed(_argument: pg_sys::Datum, _cache: i32, _hash: u32) {
-    tell_all(Change::Other);
+    if !allocator::is_exiting() {
+        tell_all(Change::Other);
+    }
 }
 
 #[pg_guard]

@@ -1,10 +1,12 @@
 //! Notifies backend-local state of rollbacks, so that it can discard what they have undone.
 
+use crate::pg::allocator;
 use pgrx::pg_guard;
 use pgrx::pg_sys::{self, SubTransactionId, SubXactEvent, XactEvent};
 use std::ffi::c_void;
 
-/// Drops the state of the given subtransaction and of all later ones. It must not call PostgreSQL.
+/// Drops the state of the given subtransaction and of all later ones. It must not call PostgreSQL,
+/// nor allocate memory.
 pub struct Forget(pub fn(SubTransactionId));
 
 /// Returns the number of the running subtransaction. Later ones have greater numbers, and it takes
@@ -31,7 +33,8 @@ unsafe extern "C-unwind" fn transaction_event(event: XactEvent::Type, forget: *m
     if matches!(
         event,
         XactEvent::XACT_EVENT_COMMIT | XactEvent::XACT_EVENT_ABORT | XactEvent::XACT_EVENT_PREPARE
-    ) {
+    ) && !allocator::is_exiting()
+    {
         // SAFETY: `subscribe` registered this argument.
         unsafe { ((*forget.cast::<Forget>()).0)(0) };
     }
@@ -44,7 +47,7 @@ unsafe extern "C-unwind" fn subtransaction_event(
     _parent: SubTransactionId,
     forget: *mut c_void,
 ) {
-    if event == SubXactEvent::SUBXACT_EVENT_ABORT_SUB {
+    if event == SubXactEvent::SUBXACT_EVENT_ABORT_SUB && !allocator::is_exiting() {
         // SAFETY: `subscribe` registered this argument.
         unsafe { ((*forget.cast::<Forget>()).0)(own) };
     }

@@ -18,8 +18,14 @@ backend_state! {
 /// The plan is kept, or the memory is a child of `TopMemoryContext`. Nothing uses or frees it from
 /// now on.
 pub unsafe fn free(garbage: Garbage) {
-    WAITING.with_borrow_mut(|waiting| waiting.push(garbage));
-    collect();
+    if std::thread::panicking() {
+        WAITING.with_borrow_mut(|waiting| waiting.push(garbage));
+    } else {
+        // Bypass the queue, which can allocate. A destructor may run here during an abort.
+        // SAFETY: the caller guarantees that nothing else uses or frees this item.
+        unsafe { free_now(garbage) };
+        collect();
+    }
 }
 
 /// Frees the queued plans and memory contexts, unless the thread is unwinding. `Plan::prepare` and
@@ -30,11 +36,18 @@ pub fn collect() {
     }
     while let Some(garbage) = WAITING.with_borrow_mut(Vec::pop) {
         // SAFETY: the caller of `free` has guaranteed that nothing else uses or frees this item.
-        unsafe {
-            match garbage {
-                Garbage::Plan(plan) => _ = pg_sys::SPI_freeplan(plan),
-                Garbage::Memory(memory) => pg_sys::MemoryContextDelete(memory),
-            }
+        unsafe { free_now(garbage) };
+    }
+}
+
+/// # Safety
+/// As for [`free`].
+unsafe fn free_now(garbage: Garbage) {
+    // SAFETY: the caller guarantees that nothing else uses or frees this item.
+    unsafe {
+        match garbage {
+            Garbage::Plan(plan) => _ = pg_sys::SPI_freeplan(plan),
+            Garbage::Memory(memory) => pg_sys::MemoryContextDelete(memory),
         }
     }
 }

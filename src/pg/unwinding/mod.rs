@@ -10,7 +10,8 @@
 //!
 //! An ERROR must therefore be caught by [`crate::pg::transaction::subtransaction`] only: its
 //! rollback releases what the destructors have left. Memory that outlives transactions goes through
-//! [`garbage`].
+//! [`garbage`]. FATAL does not unwind at all, and [`reset_callbacks`] keeps it from running
+//! destructors.
 
 // The linker of macOS has no `--wrap`.
 #[cfg(not(target_os = "macos"))]
@@ -19,4 +20,13 @@ mod destructors;
 mod error_fields;
 pub(in crate::pg) mod garbage;
 #[cfg(not(target_os = "macos"))]
+mod reset_callbacks;
+#[cfg(not(target_os = "macos"))]
 mod row_detail;
+
+/// Unwinds once, when the library is loaded. At the first panic, pgrx registers the destructor of a
+/// thread-local value, and glibc aborts the process if it has no memory for that. The first panic
+/// could otherwise be an out-of-memory ERROR.
+pub fn prepare() {
+    let _ = std::panic::catch_unwind(|| std::panic::panic_any(()));
+}

@@ -1,6 +1,6 @@
 -- modules: none
 -- A backend caps its own memory, and then writes, undoes and erases many entries. A failed allocation in Rust would
--- restart the server.
+-- end the session.
 CREATE TABLE prices (id int PRIMARY KEY, cents int);
 CREATE TABLE pages (id int PRIMARY KEY, body text);
 INSERT INTO prices SELECT generate_series(1, 30000), 0;

@@ -10,6 +10,7 @@ use crate::engines::audit::log::removal::subjects::ErasureSubjects;
 use crate::engines::audit::log::{Log, LogRow, UTF8_CLIENT};
 use crate::pg::context::with_settings;
 use crate::pg::direct::direct_insert::DirectInsert;
+use crate::pg::limited::{MB, require_free_memory};
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
@@ -35,6 +36,12 @@ pub fn seal_rows(
                 .filter_map(|secret| erased.get(secret.person.as_ref()?)),
         );
         items.push(item);
+
+        // A failed allocation in Rust ends the session. Raise 53200 unless there is room to hash a
+        // whole batch, but spare a single entry the cost of that check.
+        if items.len() == 2 {
+            require_free_memory(8 * MB);
+        }
         if items.len() == unsealed::BATCH_SIZE {
             seal::at_commit(log, items.drain(..));
         }
