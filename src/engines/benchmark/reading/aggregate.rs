@@ -4,6 +4,7 @@
 use super::statistics::windows;
 use crate::error::{self, required};
 use crate::pg::aggregate::{state, with_state};
+use crate::pg::allocator;
 use crate::pg::limited::{self, MB};
 use crate::settings;
 use pgrx::datum::Uuid;
@@ -57,7 +58,7 @@ fn add(
         };
 
         require_room_for_next_rows();
-        if people.observed.try_reserve(1).is_err() {
+        if allocator::fallible(|| people.observed.try_reserve(1)).is_err() {
             error::raise(error::out_of_memory(
                 people.observed.len() * size_of::<Observed>(),
             ));
