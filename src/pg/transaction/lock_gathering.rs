@@ -11,6 +11,10 @@
 //! slice pass it. Slow requests can therefore defeat a gathering, and [`super::table_lock`]
 //! alternates it with a round that keeps its place.
 //!
+//! A standby does not learn of such a release, but keeps the lock no longer than the round could
+//! have kept it on the primary. A gathering that succeeds has acquired every released lock again,
+//! and one that fails is rolled back.
+//!
 //! This is needed until PostgreSQL can wait for several locks at once. The test is
 //! `a_call_releases_only_the_table_that_a_blocking_request_needs`.
 

@@ -48,15 +48,6 @@ pub fn try_lock((relation, mode): TableLock) -> bool {
     unsafe { pg_sys::ConditionalLockRelationOid(relation, mode) }
 }
 
-/// Locks all relations without waiting, or locks none and returns a busy one.
-pub fn lock_if_free(relations: &[TableLock]) -> Result<(), TableLock> {
-    let Some(busy) = relations.iter().position(|lock| !try_lock(*lock)) else {
-        return Ok(());
-    };
-    relations[..busy].iter().copied().for_each(unlock);
-    Err(relations[busy])
-}
-
 /// Locks all relations by `deadline`, or none.
 pub fn lock_by(relations: &[TableLock], deadline: Instant) -> bool {
     use PgSqlErrorCode::{ERRCODE_LOCK_NOT_AVAILABLE, ERRCODE_T_R_DEADLOCK_DETECTED};
@@ -74,6 +65,8 @@ pub fn lock_by(relations: &[TableLock], deadline: Instant) -> bool {
     }
 }
 
+/// Releases a lock on the primary. A standby keeps an ACCESS EXCLUSIVE lock until the
+/// subtransaction ends, so the caller must soon acquire the lock again or roll back.
 pub fn unlock((relation, mode): TableLock) {
     // SAFETY: each caller gives back a lock that it has just taken.
     unsafe { pg_sys::UnlockRelationOid(relation, mode) }
