@@ -1,5 +1,9 @@
 //! Errors of the event triggers, and of the locks for migrations and setup calls.
 
+/// The hint of 55P03 for a `create_rollup` that counts the existing rows.
+pub const VALIDATE_LATER: &str = "Pass validate => false, which needs a weaker lock, and then call \
+    community_core.validate_rollups(). Or set a long lock_timeout, such as '2min', to keep trying for that long.";
+
 errors! {
     breaks(engine: &str, problem: &str, detach_call: &str) ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST,
         "this migration breaks the {engine}: {problem}",
