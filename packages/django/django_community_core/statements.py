@@ -1,9 +1,16 @@
-"""Tells from the text of a statement whether it can write."""
+"""Tells from the text of a query whether it can write."""
 
 import re
+from collections.abc import Iterator
 from enum import Enum, auto
+from typing import NamedTuple
 
-TOKEN = re.compile(r"--[^\n]*|/\*.*?\*/|(?P<word>\w+)", re.DOTALL)
+# Comments and quoted text are matched only so that their words and semicolons are skipped.
+TOKEN = re.compile(
+    r"""--[^\n]* | /\*.*?\*/ | "[^"]*" | '[^']*' | [Ee]'(?:[^'\\]|\\.|'')*' | (?P<tag>\$(?:[^\W\d]\w*)?\$).*?(?P=tag)
+    | (?P<word>\w[\w$]*) | (?P<end>;)""",
+    re.DOTALL | re.VERBOSE,
+)
 WRITING_WORD = re.compile(r"\b(INSERT|UPDATE|DELETE|MERGE)\b", re.IGNORECASE)
 
 
@@ -18,9 +25,48 @@ class StatementKind(Enum):
     OTHER = auto()
 
 
-def kind_of(sql: str) -> StatementKind:
-    words = (token["word"] for token in TOKEN.finditer(sql) if token["word"])
-    match next(words, "").upper():
+class Query(NamedTuple):
+    """A string of one or more statements."""
+
+    kind: StatementKind
+    # It begins with a statement such as LOCK or SET TRANSACTION, which must precede the transaction's snapshot.
+    delays_snapshot: bool = False
+    # It contains BEGIN, so the application ends the transaction itself.
+    begins_transaction: bool = False
+
+
+def describe(sql: str) -> Query:
+    words = list(first_words(sql)) or [""]
+    kinds = [kind_of(word, sql) for word in words]
+    if len(kinds) == 1 or kinds[0] is StatementKind.ROLLBACK:
+        return Query(kinds[0])
+
+    # Several statements always run in a transaction, so a procedure among them cannot commit.
+    if StatementKind.WRITE in kinds or StatementKind.PROCEDURE in kinds:
+        kind = StatementKind.WRITE
+    elif StatementKind.SELECT in kinds:
+        kind = StatementKind.SELECT
+    else:
+        kind = StatementKind.OTHER
+    return Query(kind, kinds[0] is StatementKind.OTHER, "BEGIN" in words or "START" in words)
+
+
+def first_words(sql: str) -> Iterator[str]:
+    """Yields the first word of each statement, in capitals."""
+    last_semicolon = sql.rfind(";")
+    is_first = True
+    for token in TOKEN.finditer(sql):
+        if token["end"]:
+            is_first = True
+        elif token["word"] and is_first:
+            yield token["word"].upper()
+            is_first = False
+            if token.start() > last_semicolon:  # Spares a large bulk_create() the scan.
+                return
+
+
+def kind_of(first_word: str, sql: str) -> StatementKind:
+    match first_word:
         case "INSERT" | "UPDATE" | "DELETE" | "MERGE" | "TRUNCATE" | "EXECUTE":
             return StatementKind.WRITE
         case "WITH" if WRITING_WORD.search(sql):

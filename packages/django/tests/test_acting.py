@@ -1,14 +1,17 @@
 import asyncio
 import random
+import threading
 from contextlib import suppress
+from unittest import skipUnless
 from unittest.mock import patch
 
-from asgiref.sync import async_to_sync
-from django.db import DataError, IntegrityError, OperationalError, connection, transaction
-from django.db.backends.postgresql.psycopg_any import sql
+from asgiref.sync import async_to_sync, sync_to_async
+from django.db import DataError, IntegrityError, OperationalError, connection, connections, transaction
+from django.db.backends.postgresql.psycopg_any import is_psycopg3, sql
 from django_community_core import acting
 from django_community_core.actor import ActorSetter
 from django_community_core.database import query
+from django_community_core.statements import first_words
 
 from .models import Label, Note
 from .support import NEW_ENTRIES, Committed, run, write
@@ -41,6 +44,51 @@ class Acting(Committed):
         write()
         self.assert_actors([self.bob, self.bob, self.ada, self.ada, None])
         self.assertEqual(len(set(self.contexts())), 5)
+
+    def test_a_cancelled_block_keeps_its_actor_until_its_thread_has_ended(self):
+        async def in_block(work):
+            with acting(self.ada):
+                await work()
+
+        @acting(self.ada)
+        async def decorated(work):
+            await work()
+
+        async def with_timeout(work):
+            with acting(self.ada):
+                await asyncio.wait_for(work(), 0.01)
+
+        async def cancel(job):
+            has_begun, is_cancelled = threading.Event(), threading.Event()
+            has_returned = asyncio.Event()
+            later = []
+
+            def transfer():
+                has_begun.set()
+                is_cancelled.wait()
+                write()
+
+            async def write_later():
+                await has_returned.wait()
+                await Note.objects.acreate()
+
+            async def work():
+                later.append(asyncio.create_task(write_later()))
+                await sync_to_async(transfer)()
+
+            task = asyncio.create_task(job(work))
+            await asyncio.to_thread(has_begun.wait)
+            if job is not with_timeout:
+                task.cancel()
+            await asyncio.gather(task, return_exceptions=True)
+            is_cancelled.set()
+            has_returned.set()
+            await later[0]
+            await sync_to_async(connections.close_all)()
+
+        for job in (in_block, decorated, with_timeout):
+            asyncio.run(cancel(job))
+        self.assert_actors([self.ada, None] * 3)
 
     def test_a_timeout_just_before_the_commit_loses_no_later_write(self):
         send = ActorSetter.send
@@ -80,6 +128,50 @@ class Acting(Committed):
             with transaction.atomic():
                 run(f"DO $$ BEGIN {INSERT}; END $$")
         self.assert_actors([self.ada] * 8)
+
+    def test_a_string_of_several_statements_has_the_actor(self):
+        strings = [
+            f"LOCK tests_note; {INSERT}",
+            f"SELECT ';'; {INSERT};",
+            f"SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; {INSERT}",
+            f"BEGIN ISOLATION LEVEL REPEATABLE READ; {INSERT}; COMMIT",
+            f"SET LOCAL lock_timeout = '1s'; DO $$ BEGIN {INSERT}; END $$",
+        ]
+        for string in strings:
+            self.request(lambda _, string=string: run(string), "GET")
+        with acting(self.ada, "O'Hara \\ 100%s"), transaction.atomic():
+            run("LOCK tests_note; SELECT add_note()")
+        write()
+        self.assert_actors([self.ada] * 6 + [None])
+        self.assertEqual(self.contexts()[5], "O'Hara \\ 100%s")
+
+    def test_a_string_that_begins_a_transaction_leaves_it_open(self):
+        for end in ("ROLLBACK", "COMMIT"):
+            with acting(self.ada):
+                run(f"BEGIN; {INSERT}")
+            write()
+            run(end)
+        self.assert_actors([self.ada, None])
+
+    def test_random_strings_are_split_only_at_semicolons_outside_quotes_and_comments(self):
+        fillers = ["';x'", "'\\'", "'a'';x'", "E'\\';x'", '";x"', "$$;x$$", "$a$;$$;x$a$", "a$b$", "$1", "-- ;x'\n", "/* ;x' */"]
+        for seed in range(200):
+            chance = random.Random(seed)
+            words = chance.choices(["LOCK", "INSERT", "SELECT"], k=chance.randint(1, 4))
+            statements = [" ".join([word, *chance.choices(fillers, k=3)]) for word in words]
+            self.assertEqual(list(first_words(";".join(statements) + chance.choice(["", ";"]))), words, statements)
+
+    @skipUnless(is_psycopg3, "psycopg2 prepares no statements")
+    def test_an_autocommitted_write_works_if_every_statement_is_prepared(self):
+        connection.close()
+        self.addCleanup(connection.close)
+        options = {"server_side_binding": True, "prepare_threshold": 0}
+        with patch.dict(connection.settings_dict["OPTIONS"], options), acting(self.ada):
+            write()
+            with transaction.atomic():
+                write()
+            self.assertEqual(connection.connection.prepare_threshold, 0)
+        self.assert_actors([self.ada, self.ada])
 
     def test_statements_that_depend_on_their_transaction_still_work(self):
         notes = [write().pk for _ in range(3)]

@@ -1,4 +1,5 @@
 import asyncio
+import threading
 import uuid
 from unittest import skipIf
 
@@ -6,6 +7,7 @@ import django
 from asgiref.sync import async_to_sync
 from django.contrib.auth import login, logout
 from django.contrib.auth.models import User
+from django.core.handlers.asgi import ASGIHandler
 from django.db import connection, connections, transaction
 from django.http import HttpResponse
 from django.test import AsyncClient
@@ -17,6 +19,10 @@ from rest_framework.decorators import api_view, authentication_classes
 
 from .models import Note
 from .support import MIDDLEWARE, Committed, run, write
+
+
+def synchronous_middleware(get_response):
+    return lambda request: get_response(request)
 
 
 class Requests(Committed):
@@ -174,6 +180,52 @@ class AsyncRequests(Committed):
         with self.serving(view):
             async_to_sync(send)()
         self.assert_actors([None])
+
+    @skipIf(django.VERSION < (5, 0), "older versions ignore a disconnect")
+    def test_a_view_keeps_its_user_and_context_after_the_browser_has_disconnected(self):
+        synchronous = f"{__name__}.synchronous_middleware"
+        for middleware in ([MIDDLEWARE], [synchronous, MIDDLEWARE], [MIDDLEWARE, synchronous]):
+            with self.settings(MIDDLEWARE=middleware):
+                self.disconnect_between_two_writes()
+        self.assert_actors([self.ada] * 6)
+        self.assertEqual(len(set(self.contexts())), 3)
+
+    def disconnect_between_two_writes(self):
+        has_begun, is_cancelled, has_ended = threading.Event(), threading.Event(), threading.Event()
+        messages = [{"type": "http.request"}]
+
+        def view(request):
+            request.user = self.ada
+            write()
+            has_begun.set()
+            is_cancelled.wait()
+            write()
+            connections.close_all()
+            has_ended.set()
+            return HttpResponse()
+
+        async def receive():
+            if messages:
+                return messages.pop()
+            await asyncio.to_thread(has_begun.wait)
+            return {"type": "http.disconnect"}
+
+        class Handler(ASGIHandler):
+            async def _get_response_async(self, request):
+                try:
+                    return await super()._get_response_async(request)
+                finally:
+                    # Let the middleware and its tasks react first.
+                    self.releasing = asyncio.create_task(release_view())
+
+        async def release_view():
+            for _ in range(10):
+                await asyncio.sleep(0)
+            is_cancelled.set()
+
+        with self.serving(view):
+            asyncio.run(Handler()({"type": "http", "method": "POST", "path": "/", "headers": []}, receive, None))
+            has_ended.wait()
 
     @skipIf(django.VERSION < (5, 0), "needs request.auser")
     def test_an_awaited_user_is_not_loaded_again(self):
