@@ -187,6 +187,9 @@ errors! {
     recorded_secret(table: &str, column: &str) ERRCODE_WARNING,
         "column \"{column}\" of {table} looks like a secret, and its values reach the audit log for good",
         "To keep it out, call community_core.audit_changes again with the column in exclude.";
+    recorded_secret_key(table: &str, column: &str) ERRCODE_WARNING,
+        "column \"{column}\" of {table} looks like a secret, and its values reach the audit log for good",
+        "A column of the primary key cannot be left out. To keep it out of the log, call community_core.stop_audit_changes({table})." quoting table;
     wrong_mapping(reason: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "the mapping is invalid: {reason}",
         "Map columns of the log to operation, table, schema, old, new, old.changed, new.changed, user, role, key, old.key, transaction, context or row.<column>.";

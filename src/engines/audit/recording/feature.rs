@@ -193,8 +193,7 @@ impl FeatureHooks for Recording {
 
     fn after_ddl(&self, table: &Table) {
         follow::after(table.oid);
-        let columns = super::secrets::unaccepted(table, self, NameLists::All);
-        secrets::warn(table, "the audit log", columns);
+        super::secrets::warn_after_migration(table, self);
     }
 
     fn accept_secrets(&mut self, table: &Table) {

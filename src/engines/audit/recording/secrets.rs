@@ -84,10 +84,24 @@ pub fn warn(table: &Table, is_doubtful: fn(&str) -> bool) {
     let suspects = suspects(table.oid, &recording, NameLists::All);
     for Column { name, .. } in recording.image_columns(table.oid) {
         if suspects.contains(&name) || is_doubtful(&name) && recording.records(&name) {
-            error::audit::recorded_secret(&table.name.to_string(), &name)
-                .report(PgLogLevel::WARNING);
+            let warning = if table.primary_key().contains(&name) {
+                error::audit::recorded_secret_key(&table.name.to_string(), &name)
+            } else {
+                error::audit::recorded_secret(&table.name.to_string(), &name)
+            };
+            warning.report(PgLogLevel::WARNING);
         }
     }
+}
+
+/// Emits a WARNING for each suspect that the owner has neither excluded nor accepted.
+pub fn warn_after_migration(table: &Table, recording: &Recording) {
+    let mut columns = unaccepted(table, recording, NameLists::All);
+    for key in columns.extract_if(.., |name| table.primary_key().contains(name)) {
+        error::audit::recorded_secret_key(&table.name.to_string(), &key)
+            .report(PgLogLevel::WARNING);
+    }
+    secrets::warn(table, "the audit log", columns);
 }
 
 /// Returns the two statements that `status()` suggests for a suspect: one excludes it (or stops
