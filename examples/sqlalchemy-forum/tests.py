@@ -115,6 +115,20 @@ class Guide(unittest.TestCase):
         contexts = self.sql("SELECT count(*) FROM public_audit.audit_log WHERE actor_id = '7' GROUP BY context")
         self.assertEqual(contexts, [(2,), (2,)])
 
+    def test_the_transactions_of_a_job_are_reverted_together(self):
+        Base.metadata.create_all(self.engine)
+        self.sql("INSERT INTO topics (id, title) VALUES (1, 'Hello'), (2, 'Rules')")
+        with Session(self.engine) as session:
+            act_as(session, None, "ticket 4711")
+            for topic in session.scalars(select(Topic)).all():
+                topic.title = "Closed"
+                session.commit()
+        feed = "community_core.audit_feed('topics', context => 'ticket 4711')"
+        self.assertEqual(self.sql(f"SELECT count(DISTINCT transaction_id) FROM {feed}"), [(2,)])
+
+        self.sql("SELECT community_core.undo_changes('topics', context => 'ticket 4711')")
+        self.assertEqual(self.sql("SELECT title FROM topics ORDER BY id"), [("Hello",), ("Rules",)])
+
     def test_concurrent_async_sessions_keep_their_own_actors(self):
         user_ids = [None, *map(str, range(19))]
 

@@ -1,5 +1,6 @@
 require "rails"
 require "active_record/railtie"
+require "active_job/railtie"
 require "action_controller/railtie"
 require "rails/test_unit/railtie"
 

@@ -34,6 +34,56 @@ class CommittedTest < ActionDispatch::IntegrationTest
     assert_equal [[users(:ada).id.to_s], [nil]], actors.last(2)
   end
 
+  def newest_entries(table, count)
+    sql("SELECT actor, context, transaction_id FROM community_core.audit_feed(?, page_size => ?)", table, count)
+  end
+
+  def revert(table, context)
+    sql("SELECT * FROM community_core.undo_changes(?, context => ?)", table, context)
+  end
+
+  test "the transactions of a request are reverted together" do
+    post clear_topic_path(topics(:hello))
+    assert_equal 0, Reply.count
+    _actors, contexts, transactions = newest_entries("replies", 2).transpose
+    assert_equal [[response.headers["X-Request-Id"]], 2], [contexts.uniq, transactions.uniq.size]
+
+    revert("replies", contexts.first)
+    assert_equal [2, 2], [Reply.count, topics(:hello).reload.reply_count]
+  end
+
+  test "the transactions of a job are reverted together" do
+    Topic.create!(title: "Second")
+    job = CloseTopicsJob.new
+    job.perform_now
+    assert_equal ["Hello (closed)", "Second (closed)"], Topic.order(:title).pluck(:title)
+
+    revert("topics", job.job_id)
+    assert_equal %w[Hello Second], Topic.order(:title).pluck(:title)
+  end
+
+  test "a block keeps its actor and context around a job, and ends them" do
+    context = "ticket #{SecureRandom.uuid}"
+    Audit.acting(users(:bob), context) do
+      CloseTopicsJob.perform_now
+      Reply.find_each { |reply| reply.update!(body: "") }
+    end
+    Topic.create!(title: "Later")
+    assert_equal([[users(:bob).id.to_s, context]] * 2, newest_entries("replies", 2).map { |entry| entry.first(2) })
+    assert_equal [nil, nil], newest_entries("topics", 1).first.first(2)
+
+    revert("replies", context)
+    assert_equal "Hello", replies(:second).reload.body
+  end
+
+  test "a block that fails in a transaction raises its own error, and leaves no actor" do
+    assert_raises(ActiveRecord::NotNullViolation) do
+      Reply.transaction { Audit.acting(users(:bob), "failing") { Reply.update_all(user_id: nil) } }
+    end
+    Topic.create!(title: "Later")
+    assert_equal [nil, nil], newest_entries("topics", 1).first.first(2)
+  end
+
   test "a deleted topic returns with its replies" do
     id = topics(:hello).destroy!.id
     entry = sql("SELECT entry FROM community_core.audit_history('topics', ?)", id.to_s).last.first

@@ -1,19 +1,9 @@
 class ApplicationController < ActionController::Base
-  around_action :with_actor, if: :current_user
+  around_action do |_, action|
+    Audit.acting(current_user, request.request_id, &action)
+  end
 
   private
-
-  def with_actor
-    store_claims({ sub: current_user.id.to_s }.to_json)
-    yield
-  ensure
-    store_claims("")
-  end
-
-  def store_claims(claims)
-    db = ActiveRecord::Base.connection
-    db.execute("SET request.jwt.claims = #{db.quote(claims)}")
-  end
 
   # Stands in for the application's own sign-in.
   def current_user
