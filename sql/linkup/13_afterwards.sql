@@ -167,17 +167,39 @@ CREATE INDEX contact_exchanges_user_b_id_idx ON contact_exchanges (user_b_id);
 SELECT community_core.protect_columns('contact_exchanges',
     maintained => '{revealed_at, updated_at}', immutable => '{linkup_id, user_a_id, user_b_id}');
 
+-- An exchange shows the other person's current phone number, so it needs both yeses for as long as
+-- it is shown, and a deleted choice counts as a no. Only an exchange from before the module may
+-- never have had choices. It is shown without them, unless members could have deleted them.
+CREATE OR REPLACE FUNCTION @private@.is_still_agreed(exchange contact_exchanges) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    choices CONSTANT boolean[] := ARRAY(
+        SELECT c.choice FROM @schema@.contact_exchange_choices c
+        WHERE c.linkup_id = exchange.linkup_id
+          AND (c.chooser_user_id, c.target_user_id) IN ((exchange.user_a_id, exchange.user_b_id), (exchange.user_b_id, exchange.user_a_id)));
+BEGIN
+    IF choices <> '{}' THEN
+        RETURN choices = '{true,true}';
+    END IF;
+    RETURN NOT has_table_privilege('authenticated', $name$@schema@.contact_exchange_choices$name$, 'DELETE')
+       AND EXISTS (SELECT FROM community_state.module m
+                   WHERE m.schema = (parse_ident($name$@schema@$name$))[1] AND exchange.created_at <= m.installed_at);
+END;
+$$;
+COMMENT ON FUNCTION @private@.is_still_agreed(contact_exchanges) IS
+    'Internal. Checks that neither person of a contact exchange has withdrawn the yes. Stable.';
+
 CREATE OR REPLACE FUNCTION my_exchange_ids() RETURNS SETOF uuid
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     RETURN QUERY
     SELECT e.id FROM (SELECT @schema@.current_user_id()) me (id)
     JOIN @schema@.contact_exchanges e ON me.id IN (e.user_a_id, e.user_b_id)
-    WHERE NOT @schema@.is_blocked(e.user_a_id, e.user_b_id);
+    WHERE NOT @schema@.is_blocked(e.user_a_id, e.user_b_id) AND @private@.is_still_agreed(e.*);
 END;
 $$;
 COMMENT ON FUNCTION my_exchange_ids() IS
-    'Returns the contact exchanges of the signed-in user, except those with a block between the two. Stable. For policies.';
+    'Returns the contact exchanges of the signed-in user, except those with a block between the two or a withdrawn yes. Stable. For policies.';
 GRANT EXECUTE ON FUNCTION my_exchange_ids() TO authenticated, service_role;
 CREATE POLICY contact_exchanges_select_party ON contact_exchanges
     FOR SELECT TO authenticated USING (id = ANY (ARRAY(SELECT @schema@.my_exchange_ids())));
