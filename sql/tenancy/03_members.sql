@@ -151,7 +151,7 @@ COMMENT ON FUNCTION set_member_role(uuid, text, uuid) IS
 $$Sets a member's role in an organization.
 Arguments:
 - member_id: The member, by the id of the account.
-- role: `admin`, `member`, or another role that an adopted `profiles` allows. Of these other roles, a person can pass only `viewer` and the member's present role.
+- role: `admin`, `member`, or another role that an adopted table allows. Of these other roles, a person can pass only `viewer` and the member's present role.
 - organization_id: The organization. NULL means the caller's current one. The service must pass it if the member belongs to several.
 Errors:
 - 22023: The service must name the organization.
@@ -234,7 +234,7 @@ $$Invites a person to an organization for seven days, and returns the id of the 
 Your application sends the id to the person. A second call renews the open invitation.
 Arguments:
 - email: The person's e-mail address.
-- role: `admin`, `member`, or another role that an adopted `profiles` allows. Of these other roles, a person can pass only `viewer`.
+- role: `admin`, `member`, or another role that an adopted table allows. Of these other roles, a person can pass only `viewer`.
 - organization_id: The organization. NULL means the caller's current one. The service must pass it.
 Errors:
 - 22023: The service must name the organization.

@@ -1,4 +1,5 @@
--- Derives the memberships from the profiles that were there before the module.
+-- Derives the memberships from the profiles that were there before the module. Triggers copy a
+-- role between invitations, memberships and profiles, so all three get the same list of roles.
 
 CREATE OR REPLACE FUNCTION @private@.role_checks(table_name text)
 RETURNS TABLE (constraint_name name, roles text[])
@@ -21,7 +22,7 @@ BEGIN
     FOR narrow IN
         SELECT t.name AS table_name, c.constraint_name,
                (SELECT string_agg(DISTINCT quote_literal(r.role), ', ') FROM unnest(c.roles || allow_roles.roles) AS r (role)) AS literals
-        FROM unnest('{organization_invitations, organization_members}'::text[]) AS t (name), @private@.role_checks(t.name) c
+        FROM unnest('{organization_invitations, organization_members, profiles}'::text[]) AS t (name), @private@.role_checks(t.name) c
         WHERE NOT c.roles @> allow_roles.roles
     LOOP
         EXECUTE format('ALTER TABLE %1$s.%2$I DROP CONSTRAINT %3$I, ADD CONSTRAINT %3$I CHECK (role IN (%4$s))',
@@ -30,7 +31,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION @private@.allow_roles(text[]) IS
-    'Internal. Adds roles to the CHECK constraints of memberships and invitations. Locks a table only if it lacks one of them. Volatile.';
+    'Internal. Adds roles to the CHECK constraints of profiles, memberships and invitations. Locks a table only if it lacks one of them. Volatile.';
 
 CREATE OR REPLACE FUNCTION @private@.derive_memberships(people uuid[]) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
@@ -38,7 +39,8 @@ DECLARE
     resume text;
 BEGIN
     PERFORM @private@.allow_roles(ARRAY(
-        SELECT unnest(c.roles) FROM @private@.role_checks('profiles') c
+        SELECT unnest(c.roles)
+        FROM unnest('{organization_invitations, organization_members, profiles}'::text[]) AS t (name), @private@.role_checks(t.name) c
         UNION SELECT p.role FROM @schema@.profiles p WHERE p.id = ANY (people) AND p.role IS NOT NULL));
     -- The row locks keep a person from leaving between the read and the write.
     people := ARRAY(
@@ -61,12 +63,22 @@ COMMENT ON FUNCTION @private@.derive_memberships(uuid[]) IS
     'Internal. Makes these people members of the organization in their profile, with the profile''s role. Volatile.';
 
 -- The installer adds a missing CHECK only after the last topic file, when allow_roles can no longer
--- extend it.
+-- extend it. So add it now, with the roles in use.
 DO $$
+DECLARE
+    unchecked text;
+    literals  text;
 BEGIN
-    IF NOT EXISTS (SELECT FROM @private@.role_checks('organization_members')) THEN
-        ALTER TABLE organization_members ADD CONSTRAINT organization_members_role_check CHECK (role IN ('admin', 'member')) NOT VALID;
-    END IF;
+    FOR unchecked IN
+        SELECT t.name FROM unnest('{organization_invitations, organization_members, profiles}'::text[]) AS t (name)
+        WHERE NOT EXISTS (SELECT FROM @private@.role_checks(t.name))
+          AND NOT EXISTS (SELECT FROM pg_constraint c WHERE c.conrelid = to_regclass(t.name) AND c.conname = t.name || '_role_check')
+    LOOP
+        EXECUTE format($query$SELECT string_agg(DISTINCT ', ' || quote_literal(role), '') FROM %I WHERE role NOT IN ('admin', 'member')$query$,
+                       unchecked) INTO literals;
+        EXECUTE format($command$ALTER TABLE %I ADD CONSTRAINT %I CHECK (role IN ('admin', 'member'%s))$command$,
+                       unchecked, unchecked || '_role_check', literals);
+    END LOOP;
 END
 $$;
 SELECT @private@.derive_memberships(ARRAY(SELECT id FROM profiles

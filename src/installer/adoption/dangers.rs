@@ -4,6 +4,7 @@
 use super::finding::{InstallEffect, InstallFinding};
 use super::moved_columns::{MOVED_COLUMNS, MovedColumn};
 use super::obstacles::count;
+use super::roles;
 use super::table_access::own_columns;
 use super::usage::TableUsage;
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
@@ -59,6 +60,11 @@ impl NewAdoption<'_> {
                     .flat_map(|table| self.unpinned_triggers(table)),
             )
             .chain(self.tables.iter().flat_map(|table| self.open_logs(table)))
+            .chain(
+                self.tables
+                    .iter()
+                    .filter_map(|table| roles::warning(self.usage(table))),
+            )
             .collect()
     }
 

@@ -35,6 +35,13 @@ const FILLED: [(&str, &str); 7] = [
     ("linkup_invites", "explainability"),
 ];
 
+/// The tables of tenancy whose column `role` has a CHECK constraint.
+pub const TABLES_WITH_ROLES: [&str; 3] = [
+    "organization_invitations",
+    "organization_members",
+    "profiles",
+];
+
 /// Returns the functions that the module needs and the application's own schema `auth` lacks.
 pub fn in_auth(module: &Module, parts: usize) -> Vec<InstallFinding> {
     let topics = module.topics(parts).concat();
@@ -174,12 +181,14 @@ pub fn in_rows(
     new.iter().filter_map(obstacle).collect()
 }
 
-/// Checks whether the rule is tenancy's CHECK on `profiles.role`, and the installation will extend
-/// it with the roles in use, such as `editor`. They are then no obstacle. Returns false if
-/// `profiles` has no `organization_id`, because its roles then apply to the whole site.
+/// Checks whether `rule` is tenancy's CHECK on a column `role`, and the installation will extend it
+/// with the roles in use. They are then no obstacle. Returns false for a `profiles` without
+/// `organization_id`, because its roles apply to the whole site.
 fn is_widened(rule: &FactKey, found: &SchemaDescription) -> bool {
-    let organization = FactKey::of(ObjectKind::Column, "profiles", "organization_id");
-    rule.name == "profiles_role_check" && found.get(&organization).is_some()
+    let organization = FactKey::of(ObjectKind::Column, &rule.relation, "organization_id");
+    TABLES_WITH_ROLES.contains(&rule.relation.as_str())
+        && rule.name == format!("{}_role_check", rule.relation)
+        && found.get(&organization).is_some()
 }
 
 /// Counts the rows of a query. Returns `None` if it has none or fails, for example because it calls
