@@ -8,7 +8,7 @@ ALTER TABLE communities ADD CONSTRAINT communities_parent_is_another_check
     CHECK (parent_community_id <> id);
 COMMENT ON COLUMN communities.parent_community_id IS
     'The parent community, or NULL for a top-level one. A community cannot be its own ancestor.';
-COMMENT ON COLUMN communities.tier_required IS 'The tier a member needs: 0 Free, 1 Pro, 2 Studio.';
+COMMENT ON COLUMN communities.tier_required IS 'The tier a member needs: 0 Free, 1 Pro, 2 Studio. The module does not enforce it.';
 CREATE INDEX idx_communities_parent ON communities (parent_community_id)
     WHERE parent_community_id IS NOT NULL;
 

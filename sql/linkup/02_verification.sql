@@ -65,6 +65,7 @@ DECLARE
     session    uuid;
     right_code boolean;
 BEGIN
+    PERFORM @private@.require_confirmed_rows();
     -- One statement counts and decides, so that guesses made side by side are all counted.
     UPDATE @schema@.otp_sessions o
     SET attempts = o.attempts + 1,
@@ -96,7 +97,8 @@ Arguments:
 - otp_hash: The hash of the code that the user typed, in the stored format and with the stored salt.
 Returns: True for the user's open code. False for a wrong, expired or used code, after too many attempts, for a deleted or unknown user, and
 for an unverified user who lacks a consent or the minimum age.
-Errors: None.
+Errors:
+- 55000: The owner has yet to confirm the rows of an adopted table.
 Example:
 -- As the service:
 SELECT start_otp(:'ada', encode(sha256('123456'), 'hex'), now() + interval '10 minutes') \gset

@@ -160,6 +160,7 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     object      CONSTANT jsonb := event.payload #> '{data,object}';
     customer_of uuid;
+    unconfirmed text;
 BEGIN
     IF event.event_type ~ '^v[0-9]+[.]customer[.]subscription[.]' THEN
         RETURN 'a thin event does not contain the subscription: send snapshot events';
@@ -172,6 +173,12 @@ BEGIN
         RETURN format('the payload has the unknown status %L', object ->> 'status');
     ELSIF jsonb_typeof(object -> 'cancel_at') NOT IN ('number', 'null') THEN
         RETURN format('the payload has cancel_at %s, which is not a number', object -> 'cancel_at');
+    END IF;
+    -- The application may have unlinked an adopted customer in a column of its own.
+    SELECT string_agg(t.name, ', ') INTO unconfirmed FROM unnest(@private@.unconfirmed_tables()) AS t (name)
+    WHERE t.name IN ('additional_stripe_customers', 'stripe_customers', 'stripe_events');
+    IF unconfirmed IS NOT NULL THEN
+        RETURN 'the owner has yet to confirm the rows of ' || unconfirmed;
     END IF;
     SELECT c.user_id INTO customer_of FROM @private@.all_stripe_customers c WHERE c.stripe_customer_id = object ->> 'customer';
     IF customer_of IS NULL THEN
@@ -264,6 +271,7 @@ COMMENT ON VIEW waiting_stripe_events IS 'Events of Stripe that are not applied 
 
 CREATE OR REPLACE FUNCTION retry_stripe_events() RETURNS bigint
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+    SELECT @private@.require_confirmed_rows();
     SELECT pg_catalog.count(i.processed_at)
     FROM (SELECT e.stripe_event_id, e.event_type, e.payload FROM @schema@.waiting_stripe_events e ORDER BY e.due_at, e.id) e,
          LATERAL @schema@.ingest_stripe_event(e.stripe_event_id, e.event_type, e.payload) i
@@ -272,7 +280,8 @@ COMMENT ON FUNCTION retry_stripe_events() IS
 $$Retries the Stripe events that could not be processed, and returns the number that succeeded.
 
 Such an event may have named a customer that was not yet known. `maintain()` calls it.
-Errors: None.
+Errors:
+- 55000: The owner has yet to confirm the rows of an adopted table.
 Example:
 -- As the service:
 SELECT retry_stripe_events();$$;

@@ -108,6 +108,7 @@ COMMENT ON FUNCTION @private@.is_outdated(linkup_reminders, timestamptz) IS
 CREATE OR REPLACE FUNCTION due_reminders(how_many int, at timestamptz DEFAULT now())
 RETURNS SETOF linkup_reminders
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+    SELECT @private@.require_confirmed_rows();
     SELECT r.* FROM @schema@.linkup_reminders r
     WHERE r.status = 'pending' AND r.scheduled_for <= due_reminders.at AND NOT @private@.is_outdated(r.*, due_reminders.at)
     ORDER BY r.scheduled_for, r.id LIMIT due_reminders.how_many;
@@ -122,6 +123,7 @@ Arguments:
 - at: The time that counts as the present.
 Errors:
 - 2201W: `how_many` is negative.
+- 55000: The owner has yet to confirm the rows of an adopted table.
 Example:
 -- As the service:
 SELECT state FROM cancel(:'walk');

@@ -25,6 +25,7 @@ CREATE INDEX magic_links_linkup_id_idx ON magic_links (linkup_id);
 CREATE OR REPLACE FUNCTION consume_magic_link(token_hash text, purpose text)
 RETURNS TABLE (user_id uuid, linkup_id uuid)
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+    SELECT @private@.require_confirmed_rows();
     UPDATE @schema@.magic_links m SET consumed_at = now()
     FROM @schema@.users u
     WHERE m.token_hash = consume_magic_link.token_hash AND m.purpose = consume_magic_link.purpose
@@ -39,7 +40,8 @@ It returns no row if the link is unknown, used, expired or for another purpose, 
 Arguments:
 - token_hash: The hash of the link's token, as it was stored.
 - purpose: The purpose with which the link was stored.
-Errors: None.
+Errors:
+- 55000: The owner has yet to confirm the rows of an adopted table.
 Example:
 -- As the service:
 INSERT INTO magic_links (user_id, token_hash, purpose, expires_at)

@@ -100,6 +100,7 @@ DECLARE
     wanted   int := how_many;
     stopped  int;
 BEGIN
+    PERFORM @private@.require_confirmed_rows();
     -- A worker died with the last attempt.
     UPDATE @schema@.sms_outbound_jobs j
     SET status = 'failed', last_error = coalesce(j.last_error, 'no worker came back with an answer')
@@ -146,6 +147,7 @@ Arguments:
 - at: The time that counts as the present.
 Errors:
 - 2201W: `how_many` is negative.
+- 55000: The owner has yet to confirm the rows of an adopted table.
 Example:
 -- As the service:
 SELECT to_e164, purpose, attempts FROM claim_sms_jobs(10);$$;

@@ -26,13 +26,19 @@ use crate::state::module_tables;
 use pgrx::notice;
 use pgrx::pg_sys::Oid;
 
+const WITH_PENDING_CONFIRMATION: &str = "
+SELECT m.schema FROM community_state.module m, LATERAL (
+    SELECT FROM community_state.module_object o
+    WHERE (o.schema, o.origin, o.kind, o.name) = (m.schema, 'before', 'confirmation', 'pending') LIMIT 1) o
+WHERE m.removed_at IS NULL ORDER BY m.schema";
+
 /// Unlike other options, this one is stored in `community_state` and not in a trigger. Callers must
 /// use [`set_access`] and [`access`] instead of the methods of [`OptionDefinition`].
 pub static MODULE_ACCESS: OptionDefinition = OptionDefinition {
     name: table_access::OPTION,
     accepts: "on, off or trusted",
     default: None,
-    description: "With `on`, app roles get the module's policies, grants and functions for an adopted table, which cover your own columns too. A table that has such columns at its adoption starts with `off`. If it also decides who has access and has rows, the module withholds all access from app roles until you confirm the rows with `on`, or with `trusted`, which keeps the table closed. A table that the module created takes only `on`, which accepts that the columns you add to it are open.",
+    description: "With `on`, app roles get the module's policies, grants and functions for an adopted table, which cover your own columns too. A table that has such columns at its adoption starts with `off`. If it also decides who has access and has rows, the module withholds all access from app roles until you confirm the rows with `on`, or with `trusted`, which keeps the table closed. Its jobs and its functions for workers and sign-ins do not run until then. A table that the module created takes only `on`, which accepts that the columns you add to it are open.",
     applies: |table| access(table).is_some(),
     parse: |value| parse(value).map(|access| access.name().to_owned()),
     changed: |_, _| (),
@@ -163,6 +169,32 @@ pub fn set_access(table: Oid, value: Option<&str>) {
             );
         }
     });
+}
+
+/// A module that waits for the owner to confirm the rows of adopted tables.
+pub struct UnconfirmedModule {
+    pub schema: String,
+    pub tables: Vec<String>,
+}
+
+/// Returns the modules whose jobs must not run. The caller must already act as the owner of
+/// `community_state`.
+pub fn unconfirmed_modules() -> Vec<UnconfirmedModule> {
+    if !registry::exists() {
+        return Vec::new();
+    }
+
+    let mut modules = Vec::new();
+    for schema in query::values::<String>(WITH_PENDING_CONFIRMATION, &[]) {
+        let before = objects(&schema, ObjectOrigin::Before);
+        let definition = objects(&schema, ObjectOrigin::Module);
+        let pending = confirmation::pending_tables(&before, &definition);
+        if !pending.is_empty() {
+            let tables = pending.into_iter().map(str::to_owned).collect();
+            modules.push(UnconfirmedModule { schema, tables });
+        }
+    }
+    modules
 }
 
 /// The results of three health checks: columns or rows that a module exposes (`module_access`),

@@ -3,10 +3,9 @@
 use crate::pg::query;
 use crate::sql_files;
 
-/// Returns the queries of `tasks.sql`, which list the tasks of `maintain()`, with the modules' jobs
-/// filled in.
-pub fn task_queries() -> String {
-    with_declared(include_str!("tasks.sql"), "jobs.sql")
+/// Returns the query that lists the modules' jobs as tasks of `maintain()`.
+pub fn job_query() -> String {
+    with_declared(include_str!("module_jobs.sql"), "jobs.sql")
 }
 
 /// Returns one query for each queue table of an installed module. It reports the queue's overdue

@@ -12,11 +12,13 @@ use super::outcome::TaskOutcome;
 use super::progress::{self, Obstacle};
 use super::task::{RunIdentity, Task};
 use super::verification::SLICE;
+use crate::error;
+use crate::installer::adopted;
 use crate::pg::owner_rights::as_state_owner;
 use crate::pg::query::{self, Record, Unpinned};
 use crate::pg::transaction::deadline::Deadline;
 use crate::pg::transaction::maintenance_lock;
-use crate::pg::transaction::subtransaction::{message, sql_error_code};
+use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use crate::state::restore;
 use pgrx::datum::Interval;
 use pgrx::pg_sys::panic::CaughtError;
@@ -63,6 +65,7 @@ impl MaintenanceRun {
         limit_waits(deadline);
         as_state_owner(restore::refuse_if_running);
         as_state_owner(crate::state::take_over);
+        as_state_owner(crate::state::settings::remember);
 
         let queue = plan(deadline);
         let mut run = MaintenanceRun {
@@ -148,6 +151,7 @@ fn plan(deadline: Deadline) -> VecDeque<QueuedTask> {
             is_complete = false;
         })
     });
+    as_state_owner(warn_of_skipped_jobs);
     let mut tasks: Vec<_> = tasks.into_iter().flat_map(Task::split_by_policy).collect();
 
     let statements: Vec<_> = tasks.iter().map(|task| task.statement.clone()).collect();
@@ -167,6 +171,14 @@ fn plan(deadline: Deadline) -> VecDeque<QueuedTask> {
         is_started: false,
     };
     tasks.into_iter().map(queued).collect()
+}
+
+fn warn_of_skipped_jobs() {
+    // If `community_state` is locked, listing the tasks has failed too, and has reported that.
+    for module in attempt(adopted::unconfirmed_modules).unwrap_or_default() {
+        error::module::skipped_jobs(&module.schema, &module.tables.join(", "))
+            .report(PgLogLevel::WARNING);
+    }
 }
 
 /// Sets `lock_timeout` and a safe search path for the transaction, its commit included.

@@ -11,6 +11,7 @@ use crate::attachment::daily::DailyCheck;
 use crate::attachment::table::Table;
 use crate::engines::rollup::repair::validate;
 use crate::engines::{self, audit};
+use crate::installer::adopted;
 use crate::pg::catalog::quote_literal;
 use crate::pg::owner_rights::as_state_owner;
 use crate::pg::query::{self, Record, Uncached, Unpinned};
@@ -18,6 +19,7 @@ use crate::pg::transaction::batch;
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use crate::pg::trees::parser;
 use pgrx::Uuid;
+use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::CaughtError;
 use pgrx::prelude::*;
@@ -92,8 +94,9 @@ impl Task {
             Err(failure) => skip(failure),
         };
 
-        for query in parser::split(&recurring::task_queries()) {
-            add(&|| statements(&query.text));
+        add(&module_jobs);
+        for query in parser::split(include_str!("tasks.sql")) {
+            add(&|| statements(&query.text, &[]));
         }
         for check in engines::daily_checks() {
             add(&|| due_checks(check));
@@ -207,8 +210,16 @@ impl Task {
     }
 }
 
-fn statements(query: &String) -> Vec<OrderedTask> {
-    query::rows(query, &[], |row| {
+/// Lists the jobs of the modules, except of those with unconfirmed rows. A job could send a message
+/// or queue a payment for a row that the application had withdrawn.
+fn module_jobs() -> Vec<OrderedTask> {
+    let unconfirmed = adopted::unconfirmed_modules().into_iter();
+    let schemas: Vec<_> = unconfirmed.map(|module| module.schema).collect();
+    statements(&recurring::job_query(), &[schemas.into()])
+}
+
+fn statements(query: &String, arguments: &[DatumWithOid]) -> Vec<OrderedTask> {
+    query::rows(query, arguments, |row| {
         let statement = row.required(3);
         let kind: Option<String> = if row.column_count() > 3 {
             row.get(4)

@@ -3,17 +3,8 @@
 -- committed and repeated while it returns a row. It cannot commit itself.
 --
 -- Each query runs separately, so that a lock timeout in one does not hide the tasks of the others.
--- task.rs adds the validation of rollups, the daily checks that are due, and finally the
--- verifications.
-
--- The functions that modules list in recurring/jobs.sql. Those of an optional part that is not
--- installed do not exist, and are skipped. A function that returns boolean works in batches.
-SELECT 1, w.step, format(CASE WHEN is_batch THEN 'SELECT FROM %I.%s WHERE has_more' ELSE 'SELECT count(*) FROM %I.%s' END, m.schema, w.call),
-       CASE WHEN is_batch THEN 'batches' END
-FROM community_state.module m JOIN (@declared@) AS w (module, step, call) ON w.module = m.module
-JOIN pg_proc f ON f.oid = to_regproc(format('%I.%I', m.schema, split_part(w.call, '(', 1))),
-     LATERAL (SELECT f.prorettype = 'boolean'::regtype) AS result (is_batch)
-WHERE m.removed_at IS NULL;
+-- task.rs adds the modules' jobs, the validation of rollups, the daily checks that are due, and
+-- finally the verifications.
 
 SELECT 1, 999, 'SELECT FROM community_core.catch_up_batch() AS has_more WHERE has_more', 'catch_up'
 WHERE to_regproc('community_core.catch_up_batch') IS NOT NULL;

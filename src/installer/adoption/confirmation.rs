@@ -7,6 +7,11 @@
 //! table is *authorizing*. If it has rows at its adoption, its confirmation is *pending* until the
 //! owner sets `module_access` to `trusted` or `on`.
 //!
+//! A table is also authorizing if a row can cause a payment, a message, a sign-in or an
+//! entitlement, as a stopped pledge would be charged. So while a confirmation is pending,
+//! `maintain()` skips the module's jobs, and functions such as `claim_due_pledges()` fail for every
+//! role. They call `require_confirmed_rows()` of `sql/common/03_adoption.sql`.
+//!
 //! `community_state.module_object` stores the state in a row of the origin `before` and the kind
 //! `confirmation`. A table that was empty, or that a release before 0.10.0 adopted, has no such row
 //! until it is confirmed. It withholds nothing, and is only reported.
@@ -38,6 +43,8 @@ const AUTHORIZING: [(&str, &[&str]); 5] = [
             "community_profiles",
             "consent_preferences",
             "directory_entries",
+            "founder_connections",
+            "founder_messages",
         ],
     ),
     ("forum", &["resource_files"]),
@@ -53,14 +60,21 @@ const AUTHORIZING: [(&str, &[&str]); 5] = [
     (
         "linkup",
         &[
+            "additional_stripe_customers",
             "auth_user_map",
             "contact_exchange_choices",
             "contact_exchanges",
             "entitlements",
             "linkup_invites",
             "linkup_participants",
+            "linkup_reminders",
             "linkups",
+            "magic_links",
+            "otp_sessions",
             "region_memberships",
+            "sms_outbound_jobs",
+            "stripe_customers",
+            "stripe_events",
             "subscriptions",
             "users",
         ],
@@ -72,17 +86,27 @@ const AUTHORIZING: [(&str, &[&str]); 5] = [
             "assignments",
             "bounties",
             "direct_messages",
+            "donations",
             "event_coupons",
             "event_ticket_types",
             "event_tickets",
             "event_waitlist",
             "events",
+            "follows",
+            "notification_preferences",
+            "notifications",
+            "payment_methods",
             "payout_accounts",
+            "payout_jobs",
+            "pledges",
             "posts",
             "privilege_thresholds",
+            "reported_payments",
             "reputation_aggregates",
             "space_members",
             "spaces",
+            "webhook_deliveries",
+            "webhooks",
             "workshop_enrollments",
             "workshops",
         ],
@@ -90,10 +114,17 @@ const AUTHORIZING: [(&str, &[&str]); 5] = [
 ];
 
 /// Columns whose default gives access to the existing rows if the module has to add them: every
-/// space becomes public, and every old invitation becomes valid again.
-const DECIDING_COLUMNS: [(&str, &str); 2] = [
+/// space becomes public, every old invitation becomes valid again, and every finished row of a
+/// queue is sent or paid again.
+const DECIDING_COLUMNS: [(&str, &str); 8] = [
+    ("linkup_reminders", "status"),
+    ("notifications", "delivery_status"),
     ("organization_invitations", "expires_at"),
+    ("payout_jobs", "status"),
+    ("pledges", "status"),
+    ("sms_outbound_jobs", "status"),
     ("spaces", "visibility"),
+    ("webhook_deliveries", "status"),
 ];
 
 /// The SECURITY DEFINER functions that column defaults and triggers call with the writer's
@@ -233,7 +264,8 @@ pub fn is_pending(key: &FactKey) -> bool {
 }
 
 /// Returns the adopted tables because of which the module withholds its access. A table of a
-/// removed part, which `definition` lacks, is not among them.
+/// removed part, which `definition` lacks, is not among them. The modules' function
+/// `unconfirmed_tables()` makes the same selection in SQL.
 pub fn pending_tables<'a>(
     before: &'a SchemaDescription,
     definition: &SchemaDescription,
@@ -288,7 +320,7 @@ fn request(usage: TableUsage) -> Option<String> {
     // The own columns of an open table are reported by `table_access::exposure`.
     let ignored = ignored_columns(usage);
     let consequence = if has_state(PENDING) {
-        "the module withholds its policies and functions from app roles until you confirm the rows"
+        "the module withholds its policies and functions from app roles until you confirm the rows, and its jobs and its functions for workers and sign-ins do not run"
     } else if missing_column(usage).is_some() || !access.is_open() && !ignored.is_empty() {
         "the module trusts the rows here, but the same migration withholds access on a database with rows, so add your confirmation to the migration that adopts the table"
     } else {

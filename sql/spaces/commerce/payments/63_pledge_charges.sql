@@ -58,6 +58,7 @@ DECLARE
     due     @schema@.pledges;
     reason  text;
 BEGIN
+    PERFORM @private@.require_confirmed_rows();
     IF jsonb_typeof(fixed_fees) = 'object' THEN
         -- Prefers the exact spelling of a currency: it sorts last, and jsonb keeps the last value of a key.
         SELECT jsonb_object_agg(coalesce(code, f.key), f.value ORDER BY f.key = code) INTO fixed_fees
@@ -119,6 +120,7 @@ Arguments:
 Errors:
 - 2201W: `how_many` is negative.
 - 22023: A fee is not valid.
+- 55000: The owner has yet to confirm the rows of an adopted table.
 Example:
 -- As the service:
 SELECT charged_amount, currency, status FROM claim_due_pledges(100);$$;

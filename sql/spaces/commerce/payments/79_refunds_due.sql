@@ -110,13 +110,15 @@ CREATE OR REPLACE TRIGGER bounties_list_refund
 
 CREATE OR REPLACE FUNCTION refunds_due() RETURNS SETOF reported_payments
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+    SELECT @private@.require_confirmed_rows();
     SELECT r.* FROM @schema@.reported_payments r WHERE r.status = 'refund_due' ORDER BY r.updated_at, r.payment_id;
 $$;
 COMMENT ON FUNCTION refunds_due() IS
 $$Returns the reported payments that must be refunded, the longest waiting first.
 
 Refund each at the provider, then call `report_refund`.
-Errors: None.
+Errors:
+- 55000: The owner has yet to confirm the rows of an adopted table.
 Example:
 -- As the service:
 SELECT cancel_event(:'event');

@@ -85,6 +85,7 @@ DECLARE
     account  uuid;
     due      uuid;
 BEGIN
+    PERFORM @private@.require_confirmed_rows();
     -- A worker died with the last attempt.
     UPDATE @schema@.payout_jobs j
     SET status = 'dead', processed_at = at, last_error = coalesce(j.last_error, 'no worker came back with an answer')
@@ -130,6 +131,7 @@ Arguments:
 - at: The time that counts as the present.
 Errors:
 - 2201W: `how_many` is negative.
+- 55000: The owner has yet to confirm the rows of an adopted table.
 Example:
 -- As the service:
 SELECT amount, currency, attempts FROM claim_payout_jobs(10);$$;

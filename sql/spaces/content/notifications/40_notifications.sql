@@ -262,6 +262,7 @@ RETURNS TABLE (space_id uuid, type text, unread bigint, first_at timestamptz, la
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 BEGIN
+    PERFORM @private@.require_confirmed_rows();
     RETURN QUERY
     WITH taken AS (
         UPDATE @schema@.notifications n SET digested_at = pg_catalog.now()
@@ -277,7 +278,8 @@ $$Returns a digest of a person's unread notifications, and leaves them out of la
 Arguments:
 - profile_id: The person, by the id of the account.
 Returns: One row for each space and type, newest first, with the number of notifications and the times of the first and the last.
-Errors: None.
+Errors:
+- 55000: The owner has yet to confirm the rows of an adopted table.
 Example:
 -- As the service:
 SELECT type, unread FROM take_digest(:'ada') ORDER BY type;$$;

@@ -44,6 +44,7 @@ COMMENT ON FUNCTION @private@.is_outdated(notifications, timestamptz) IS
 CREATE OR REPLACE FUNCTION due_notifications(how_many int, at timestamptz DEFAULT now())
 RETURNS SETOF notifications
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+    SELECT @private@.require_confirmed_rows();
     SELECT n.* FROM unnest('{email,push}'::text[]) AS c (channel)
     CROSS JOIN LATERAL (
         SELECT p.* FROM @schema@.notifications p
@@ -62,6 +63,7 @@ Arguments:
 - at: The time that counts as the present.
 Errors:
 - 2201W: `how_many` is negative.
+- 55000: The owner has yet to confirm the rows of an adopted table.
 Example:
 -- As the service:
 SELECT channel FROM due_notifications(100) WHERE type = 'message.received' ORDER BY 1;$$;

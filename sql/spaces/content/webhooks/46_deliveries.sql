@@ -15,6 +15,7 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     this_second CONSTANT bigint := pg_catalog.floor(EXTRACT(epoch FROM claim_webhook_deliveries.at));
 BEGIN
+    PERFORM @private@.require_confirmed_rows();
     -- A worker died with the last attempt.
     UPDATE @schema@.webhook_deliveries d
     SET status = 'dead', last_error = coalesce(d.last_error, 'no worker came back with an answer')
@@ -51,6 +52,7 @@ Arguments:
 Returns: One row for each delivery. `signed_at` is in Unix seconds, and `signature` is the HMAC-SHA256 of `signed_at`, a dot and `body`.
 Errors:
 - 2201W: `how_many` is negative.
+- 55000: The owner has yet to confirm the rows of an adopted table.
 Example:
 -- As the service:
 SELECT attempt, target_url, event_type FROM claim_webhook_deliveries(10);$$;
