@@ -5,6 +5,7 @@
 //! argument of its triggers. All rollups of a child table share one attachment, and each is a
 //! *part* of it. Other features have a single part.
 
+use super::bypass;
 use super::cause::{self, Cause};
 use super::compat;
 use super::feature::{Engine, FeatureSpec};
@@ -23,6 +24,7 @@ pub fn require_valid<K: FeatureSpec>(table: Oid, spec: &K) {
     require_that(table, |check| {
         collect_problems(check, K::engine(), spec, true)
     });
+    bypass::warn(K::engine(), &Table::existing(table));
 }
 
 /// Raises the first error that `find` collects, or else emits its warnings. A create call uses this

@@ -1,6 +1,7 @@
 //! Lists attachments with their problems, for `attachments()` and `status()`. An attachment is one
 //! feature configured on one table, such as a rollup, stored as the JSON argument of its triggers.
 
+use super::bypass;
 use super::cause::Cause;
 use super::check;
 use super::feature::Engine;
@@ -40,7 +41,7 @@ pub fn of(parts: Vec<Attachment>, unreadable: Vec<UnreadableTrigger>) -> Vec<Lis
             engine: part.engine.name,
             name: part.label(),
             detach_call: part.detach_call(),
-            causes: check::causes(&part),
+            causes: causes(&part),
             part: Some(part),
         })
         .collect();
@@ -55,6 +56,16 @@ pub fn of(parts: Vec<Attachment>, unreadable: Vec<UnreadableTrigger>) -> Vec<Lis
         )
     });
     all
+}
+
+/// Returns the part's own problems or, if it has none but warnings, also the writes that bypass it.
+/// The error of a broken feature has its own fix, which the advice on a bypass must not replace.
+fn causes(part: &Attachment) -> Vec<Cause> {
+    let mut causes = check::causes(part);
+    if causes.iter().all(Cause::is_uncertain) {
+        causes.extend(bypass::causes(part));
+    }
+    causes
 }
 
 fn invalid(found: UnreadableTrigger) -> Option<ListedAttachment> {

@@ -10,10 +10,12 @@
 //! validation.
 //!
 //! Triggers can be dropped or bypassed. So [`stored_rules`] keeps a copy of each definition, from
-//! which [`lost_rules`] finds the features that a table has lost, and [`daily`] checks read the
-//! data. A health check reports each problem as a [`finding`], with a [`fix`] for it.
+//! which [`lost_rules`] finds the features that a table has lost. [`bypass`] finds the writes that
+//! fire no trigger, and [`daily`] checks read the data. A health check reports each problem as a
+//! [`finding`], with a [`fix`] for it.
 
 pub mod argument;
+pub mod bypass;
 pub mod cause;
 pub mod check;
 pub mod compat;

@@ -89,6 +89,9 @@ WHERE (kind, name, table_name, partner) = ($1, $2, $3, $4)";
 const FORGET_SOURCE: &str = "
 UPDATE community_state.rule SET renamed_sources = renamed_sources - $5 WHERE (kind, name, partner) = ($1, $2, $4)";
 
+const IS_STORED: &str = "
+SELECT true FROM community_state.rule WHERE (kind, name, table_name, partner) = ($1, $2, $3, $4)";
+
 const DELETE: &str = "
 DELETE FROM community_state.rule WHERE (kind, name, table_name, partner) = ($1, $2, $3, $4)";
 
@@ -132,6 +135,18 @@ impl RuleKey {
             statement,
             &texts.map(|text| (*text).into()).collect::<Vec<_>>(),
         );
+    }
+
+    pub fn is_stored(&self) -> bool {
+        let key = [&self.kind, &self.name, &self.table, &self.partner];
+        let arguments = key.map(|text| text.as_str().into());
+        let read = || Snapshot::Latest.run(|| query::is_true(IS_STORED, &arguments));
+        state::as_owner_of(TABLE, read) == Some(true)
+    }
+
+    /// Inserts the rule of a feature that has no trigger, unless it is stored already.
+    pub fn store_without_trigger(&self) {
+        self.write(UPSERT, &["", "{}"]);
     }
 
     /// Deletes the rule after its feature was removed. Does nothing during a module's script.

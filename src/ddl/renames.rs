@@ -1,11 +1,13 @@
 //! Reports renamed tables and views to `community_state.rule` and to the features.
 //!
 //! This also covers tables without triggers of the extension. For example, a table that is no
-//! longer audited still has log entries under its previous name.
+//! longer audited still has log entries under its previous name. A bracket view has no trigger
+//! either, so its renamed columns and its DROP VIEW are reported from here.
 
 use super::stored_rule_updates;
 use crate::attachment::stored_rules;
 use crate::attachment::table::Table;
+use crate::engines::benchmark::brackets::migrations as bracket_views;
 use crate::pg::catalog::lookup;
 use crate::pg::trees::ddl_command::{DdlAction, DdlEvent, DdlTarget};
 use crate::{engines, settings};
@@ -24,10 +26,13 @@ pub fn start(event: &DdlEvent) {
     if !settings::follows_ddl() {
         return;
     }
-    let command = event.command();
-    let Some(command) = command.filter(|command| command.action == DdlAction::Rename) else {
+    let Some(command) = event.command() else {
         return;
     };
+    bracket_views::forget_dropped(&command);
+    if command.action != DdlAction::Rename {
+        return;
+    }
 
     let relations = command.targets.iter().flat_map(|target| match target {
         DdlTarget::Relation(relation) => vec![*relation],
@@ -42,13 +47,24 @@ pub fn start(event: &DdlEvent) {
 }
 
 pub fn end(event: &DdlEvent) {
-    let renamed = take(event).into_iter().filter_map(|former| {
+    let before = take(event);
+    if !before.is_empty()
+        && let Some(command) = event.command()
+    {
+        bracket_views::follow_column_rename(&command);
+    }
+
+    let renamed = before.into_iter().filter_map(|former| {
         let now = Table::of(former.oid).filter(|now| now.name != former.name)?;
         Some([former, now])
     });
     let (renamed, views): (Vec<_>, Vec<_>) =
         renamed.partition(|[_, now]| lookup::is_table(now.oid));
+    for [former, now] in &views {
+        bracket_views::follow_view_rename(former, now);
+    }
     for [former, now] in &renamed {
+        bracket_views::prepare_table_rename(former);
         stored_rules::follow_rename(&former.name, &now.name);
     }
 

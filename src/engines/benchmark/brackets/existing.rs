@@ -2,6 +2,7 @@
 //! query, which survives every kind of dump, unlike a comment.
 
 use crate::attachment::table::Table;
+use crate::pg::catalog::{self, lookup, view_columns};
 use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::Oid;
 
@@ -14,6 +15,25 @@ SELECT (SELECT ev_class FROM pg_rewrite WHERE (tableoid, oid) = (classid, objid)
         AND strpos(ev_action::text, ':ctename community_core_brackets ') > 0)
 FROM caller WHERE $1 IS NULL
    OR (classid, objid) IN (SELECT classid, objid FROM pg_depend WHERE refclassid = 'pg_class'::regclass AND refobjid = ANY ($1))";
+
+const IS_MARKED: &str = "
+SELECT strpos(ev_action::text, ':ctename community_core_brackets ') > 0 FROM pg_rewrite WHERE ev_class = $1";
+
+pub fn is_bracket_view(relation: Oid) -> bool {
+    lookup::is_view(relation)
+        && Snapshot::Latest.run(|| query::is_true(IS_MARKED, &[relation.into()]))
+}
+
+/// Returns the table whose values a bracket view publishes, without locking it. The view may also
+/// read `auth.users`, to exclude anonymous accounts.
+pub fn table_of(view: Oid) -> Option<Table> {
+    let accounts = catalog::find("auth", "users");
+    let columns = view_columns::of(view).into_iter();
+    let tables = columns
+        .filter(|column| column.reader == view)
+        .map(|column| column.relation);
+    Table::of(tables.min_by_key(|table| Some(*table) == accounts)?)
+}
 
 /// Returns the bracket views that read one of the `tables`, or all bracket views for `None`.
 pub fn views(tables: Option<&[Oid]>) -> Vec<Table> {

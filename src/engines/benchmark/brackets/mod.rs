@@ -1,12 +1,15 @@
 //! `create_bracket_view()` creates one plain view of group statistics for a small site. They depend
 //! only on each person's *bracket*, such as a salary from 40,000 to 50,000. A reader who compares
-//! them can learn that bracket, but nothing more exact. There are no triggers and no stored state.
+//! them can learn that bracket, but nothing more exact. There are no triggers and no stored values.
 //!
 //! [`create`] checks the arguments, with the help of [`edges`], and fills in `people.sql` and
 //! `view.sql`. [`existing`] finds the views again, and [`consent`] lets an undo check their
-//! consents.
+//! consents. [`rules`] and [`migrations`] keep a view from reading a table or column that a
+//! migration has replaced.
 
 pub mod consent;
 pub mod create;
 mod edges;
 pub mod existing;
+pub mod migrations;
+pub mod rules;
