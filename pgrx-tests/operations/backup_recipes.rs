@@ -9,6 +9,8 @@ use postgres::Client;
 const PAGE: &str = include_str!("../../docs/backup.md");
 const CLEAN_REPORT: &str = "No problems found.";
 
+const BYPASSED: &str = "SELECT object FROM community_core.status() WHERE check_name = 'attachment'";
+
 const APPLICATION: &str = "
 CREATE TABLE users (id serial PRIMARY KEY, score int, shares boolean, likes int NOT NULL DEFAULT 0);
 CREATE TABLE likes (a int, b int REFERENCES users, yes boolean, PRIMARY KEY (b, a));
@@ -22,10 +24,15 @@ INSERT INTO likes VALUES (1, 2, true);
 SELECT community_core.benchmark_table(
     name => 'scores', target => 'users', subject => 'id', value => 'score', consent => 'shares')";
 
-/// Starts a server with the database `community`, in which `app_owner` has run `setup`.
+/// Starts a server with the database `community`, which has a setting, and in which `app_owner` has
+/// run `setup`.
 fn server_with(modules: &str, setup: &str) -> PrivateCluster {
     let cluster = Cluster::private(&["fsync = off", "wal_level = logical"]);
     cluster.shell("createuser app_owner; createdb -O app_owner community");
+    run(
+        &mut cluster.connect("community", "postgres"),
+        "ALTER DATABASE community SET community_core.consent_gates = 'benchmarks, directory, messaging'",
+    );
     let create =
         format!("SET community_core.modules = '{modules}'; CREATE EXTENSION community_core");
     run(&mut cluster.connect("community", "postgres"), &create);
@@ -52,6 +59,7 @@ fn assert_features_work(owner: &mut Client) {
             "11",
         ),
         ("SELECT contributors FROM scores", "10"),
+        ("SELECT community_core.consent_gated('messaging')", "true"),
     ] {
         assert_eq!(as_text(owner, query), expected, "{query}");
     }
@@ -109,6 +117,9 @@ fn the_owner_can_maintain_a_restored_module() {
         "INSERT INTO auth.users (id) VALUES (gen_random_uuid())",
     );
     assert_recipe_ends_with_clean_report(&cluster, "## Restore one module");
+    let gated = "SELECT community_core.consent_gated('messaging')";
+    let mut owner = cluster.connect("restored", "app_owner");
+    assert_eq!(as_text(&mut owner, gated), "true");
 }
 
 #[test]
@@ -153,9 +164,89 @@ fn the_owner_can_maintain_a_logical_copy_after_the_switch() {
         "SELECT every(srsubstate IN ('s', 'r')) FROM pg_subscription_rel",
     );
 
+    assert_eq!(texts(&mut superuser, BYPASSED), Vec::<String>::new());
+
     run(&mut superuser, "DROP SUBSCRIPTION everything");
     run_recipe("### Switch to a logical copy");
     assert_features_work(&mut subscriber.connect("copy", "app_owner"));
+}
+
+/// The subscriber gets the schema `moved` from a dump, as a tenant that is being moved does.
+#[test]
+fn only_features_that_were_created_on_a_subscriber_are_reported() {
+    let tables = "CREATE TABLE early (id int PRIMARY KEY); CREATE TABLE late (id int PRIMARY KEY);";
+    let cluster = server_with(
+        "none",
+        &format!(
+            "{tables} CREATE SCHEMA moved CREATE TABLE notes (id int PRIMARY KEY);
+             SELECT community_core.audit_changes('moved.notes')"
+        ),
+    );
+    cluster.shell(
+        "psql -d community -c 'CREATE PUBLICATION feed FOR TABLES IN SCHEMA public, moved'
+         createdb copy
+         psql -d copy -c \"SET community_core.modules = 'none'; CREATE EXTENSION community_core\"
+         pg_dump -s -n moved --no-publications community | psql -v ON_ERROR_STOP=1 -d copy",
+    );
+    let mut subscriber = cluster.connect("copy", "postgres");
+    for statement in [
+        tables,
+        "SELECT community_core.audit_changes('early')",
+        &format!(
+            "CREATE SUBSCRIPTION feed CONNECTION 'host={} user=postgres dbname=community' PUBLICATION feed
+             WITH (enabled = false, create_slot = false, slot_name = NONE)",
+            cluster.directory.display()
+        ),
+        "CALL community_core.maintain()",
+    ] {
+        run(&mut subscriber, statement);
+    }
+
+    let note = as_text(
+        &mut subscriber,
+        "SELECT note FROM community_core.audit_tables('{late}')",
+    );
+    assert!(note.contains("subscription feed"), "{note}");
+    let reported = texts(&mut subscriber, BYPASSED);
+    let tables: Vec<_> = reported
+        .iter()
+        .filter_map(|object| object.split(' ').next())
+        .collect();
+    assert_eq!(tables, ["public.early", "public.late"]);
+
+    run(&mut subscriber, "DROP SUBSCRIPTION feed");
+    assert_eq!(texts(&mut subscriber, BYPASSED), Vec::<String>::new());
+}
+
+#[test]
+fn a_standby_reports_a_setting_that_only_the_primarys_configuration_has() {
+    let primary = Cluster::private(&["fsync = off", "community_core.min_k = 9"]);
+    run(
+        &mut primary.connect("postgres", "postgres"),
+        "SET community_core.modules = 'none'; SET community_core.min_k = 2; CREATE EXTENSION community_core",
+    );
+    let standby = Cluster::made_by(
+        |new| {
+            let data = new.data();
+            primary.shell(&format!(
+                "pg_basebackup -D {data} -c fast --no-sync; touch {data}/standby.signal
+                 sed -i /community_core.min_k/d {data}/*.conf"
+            ));
+        },
+        &["fsync = off"],
+    );
+    standby.up();
+
+    let hints = "SELECT hint FROM community_core.status() WHERE check_name = 'setting_lost'";
+    let fix = "ALTER DATABASE postgres SET community_core.min_k = '9'";
+    let mut client = standby.connect("postgres", "postgres");
+    assert_eq!(texts(&mut client, hints), [fix]);
+    run(&mut client, "SELECT pg_promote()");
+    run(&mut client, "CALL community_core.maintain()");
+    assert_eq!(texts(&mut client, hints), [fix]);
+
+    run(&mut client, fix);
+    assert_eq!(texts(&mut client, hints), Vec::<String>::new());
 }
 
 #[test]

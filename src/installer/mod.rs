@@ -32,8 +32,8 @@
 //! - An upgraded schema **catches up** while backfills are queued ([`upgrading::catch_up`]).
 //! - An **adopted** table existed before its module. It is **open** if it has the module's policies
 //!   and grants, and otherwise **closed** ([`adoption::table_access`]).
-//! - A module **withholds** all access from app roles while the confirmation of an adopted table's
-//!   rows is pending ([`adoption::confirmation`]).
+//! - A module **withholds** all access from app roles, and hands out no work, while the
+//!   confirmation of an adopted table's rows is pending ([`adoption::confirmation`]).
 //! - A module that is **removed** without its data leaves its tables, which a later installation
 //!   uses again.
 //!
@@ -271,6 +271,7 @@ fn migrate_modules() -> TableIterator<
     let upgrades = as_state_owner(|| {
         state::create();
         state::update_access();
+        state::settings::remember();
         migration::require_updated_extension();
         let plan = |schema: String| {
             let upgrade = attempt_unless_locked(|| Upgrade::plan(&schema));

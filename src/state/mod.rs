@@ -1,7 +1,7 @@
 //! Creates the tables of schema `community_state`, and decides who owns them. The installer, the
 //! features and `maintain()` fill them. [`module_tables`] looks up the tables of modules,
-//! [`module_run`] records installations and upgrades, and [`restore`] detects an unfinished
-//! restore.
+//! [`module_run`] records installations and upgrades, [`settings`] remembers the superuser
+//! settings, and [`restore`] detects an unfinished restore.
 //!
 //! The schema belongs to the role that owned the database when it was created. A copy of a template
 //! can have another owner. Until a module is installed, the schema is *open*: any owner of the
@@ -16,6 +16,7 @@ mod compat;
 pub mod module_run;
 pub mod module_tables;
 pub mod restore;
+pub mod settings;
 
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, alter};
@@ -42,6 +43,7 @@ const ADDED_TABLES: &[(&str, &str)] = &[
     ("leftover_entry", include_str!("leftover_entry.sql")),
     ("daily_check", include_str!("daily_check.sql")),
     ("rule", include_str!("rule.sql")),
+    ("setting", include_str!("setting.sql")),
 ];
 
 /// Checks whether `community_state` has the table. One that a newer release added is missing before

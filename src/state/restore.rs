@@ -26,6 +26,7 @@ const PRIMARY_KEYS: &[(&str, &str)] = &[
     ("leftover_entry", "log, entry"),
     ("daily_check", "name, object"),
     ("rule", "id"),
+    ("setting", "name, origin"),
     ("module", "schema"),
     ("module_object", "schema, origin, ordinal"),
     ("maintenance", "task"),

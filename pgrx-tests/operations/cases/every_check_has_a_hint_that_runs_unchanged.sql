@@ -19,6 +19,7 @@ ALTER TABLE likes DISABLE TRIGGER USER;
 INSERT INTO likes VALUES (1);
 DROP TRIGGER maintain_counter_delete ON tags;
 CREATE PUBLICATION keyless FOR TABLE likes, views;
+INSERT INTO community_state.setting VALUES ('community_core.new_days', 'another cluster', 'original', '7');
 
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE notes (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users ON DELETE CASCADE, score int, made_at timestamptz);

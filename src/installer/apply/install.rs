@@ -52,6 +52,7 @@ pub fn install(module: &'static Module, schema: &str, part: Option<&str>) {
             Some(ModuleRun::start(schema, RunKind::Installation))
         };
         install_parts(module, schema, parts);
+        state::settings::remember();
         if let Some(module_run) = module_run {
             module_run.end(RunOutcome::Finished);
         }
@@ -278,5 +279,9 @@ pub fn install_chosen(words: &[String]) {
             install(module, module.name, part);
         }
         as_state_owner(state::update_access);
+    }
+    // The table also exists if the extension was dropped and is now created again.
+    if state::has_table("setting") {
+        as_state_owner(state::settings::remember);
     }
 }

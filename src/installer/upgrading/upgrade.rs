@@ -202,6 +202,7 @@ pub fn upgrade() {
     as_state_owner(state::create);
     let mut upgrades = as_state_owner(|| {
         state::update_access();
+        state::settings::remember();
         registry::schemas()
             .iter()
             .map(|schema| Upgrade::plan(schema))
