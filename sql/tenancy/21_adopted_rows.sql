@@ -39,8 +39,7 @@ DECLARE
     resume text;
 BEGIN
     PERFORM @private@.allow_roles(ARRAY(
-        SELECT unnest(c.roles)
-        FROM unnest('{organization_invitations, organization_members, profiles}'::text[]) AS t (name), @private@.role_checks(t.name) c
+        SELECT unnest(c.roles) FROM @private@.role_checks('profiles') c
         UNION SELECT p.role FROM @schema@.profiles p WHERE p.id = ANY (people) AND p.role IS NOT NULL));
     -- The row locks keep a person from leaving between the read and the write.
     people := ARRAY(
@@ -63,11 +62,12 @@ COMMENT ON FUNCTION @private@.derive_memberships(uuid[]) IS
     'Internal. Makes these people members of the organization in their profile, with the profile''s role. Volatile.';
 
 -- The installer adds a missing CHECK only after the last topic file, when allow_roles can no longer
--- extend it. So add it now, with the roles in use.
+-- extend it. So add it now, with the roles in use, and then give each table the roles of the others.
 DO $$
 DECLARE
     unchecked text;
     literals  text;
+    all_roles text[];
 BEGIN
     FOR unchecked IN
         SELECT t.name FROM unnest('{organization_invitations, organization_members, profiles}'::text[]) AS t (name)
@@ -79,6 +79,12 @@ BEGIN
         EXECUTE format($command$ALTER TABLE %I ADD CONSTRAINT %I CHECK (role IN ('admin', 'member'%s))$command$,
                        unchecked, unchecked || '_role_check', literals);
     END LOOP;
+    -- A separate statement, because PostgreSQL cannot alter profiles while a query reads it.
+    all_roles := ARRAY(
+        SELECT unnest(c.roles)
+        FROM unnest('{organization_invitations, organization_members, profiles}'::text[]) AS t (name), @private@.role_checks(t.name) c
+        UNION SELECT p.role FROM profiles p WHERE p.role IS NOT NULL);
+    PERFORM @private@.allow_roles(all_roles);
 END
 $$;
 SELECT @private@.derive_memberships(ARRAY(SELECT id FROM profiles

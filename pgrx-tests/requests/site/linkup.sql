@@ -18,6 +18,8 @@ INSERT INTO linkup_participants (linkup_id, user_id, role, status)
 SELECT second_id, unnest(ARRAY[id, test.id(n - 1)]), unnest('{participant,initiator}'::text[]), 'attended' FROM added WHERE n > 20;
 INSERT INTO linkup_outcomes (linkup_id, user_id, attendance_response, do_again)
 SELECT second_id, unnest(ARRAY[id, test.id(n - 1)]), 'attended', true FROM added WHERE n > 20;
+INSERT INTO contact_exchange_choices (linkup_id, chooser_user_id, target_user_id, choice)
+SELECT second_id, unnest(ARRAY[id, test.id(n - 1)]), unnest(ARRAY[test.id(n - 1), id]), true FROM added WHERE n > 30;
 INSERT INTO contact_exchanges (linkup_id, user_a_id, user_b_id) SELECT second_id, test.id(n - 1), id FROM added WHERE n > 30;
 INSERT INTO linkup_reminders (linkup_id, user_id, reminder_type, scheduled_for, idempotency_key) SELECT id, id, 'soon', at, id FROM added WHERE n > 20;
 INSERT INTO domain_events (entity_type, entity_id, event_type) SELECT 'linkup_invites', id, 'created' FROM added;

@@ -54,7 +54,7 @@ SELECT brackets(name => 'bands', target => 'members', value => 'pay', consent =>
 SELECT test.equal((TABLE lost), NULL);
 DROP VIEW bands;
 SELECT test.equal((TABLE lost), NULL);
-SELECT brackets(value => 'pay', consent => 'shared');
+SELECT brackets(target => 'users', value => 'pay', consent => 'shared', dimensions => '{town}');
 DROP TABLE users CASCADE;
 CREATE TABLE users (id integer PRIMARY KEY, "baseSalary" integer, city text, shares boolean);
 SELECT test.holds((TABLE lost) ~ 'bracket view public.ranges is missing', (TABLE lost));
@@ -62,8 +62,8 @@ SELECT test.equal(community_core.forget_rules('users'), 1);
 SELECT test.equal((TABLE lost), NULL);
 
 -- The view of a schema-only dump has no stored rule. Its value can be spelled as in SQL.
-SELECT brackets(value => '"baseSalary"'), brackets(name => 'bands', target => 'members', value => 'PAY', consent => 'shared');
-SELECT test.fails($$SELECT brackets(value => '"baseSalary"', dimensions => '{baseSalary}')$$, '22023');
+SELECT brackets(target => 'users', value => '"baseSalary"'), brackets(name => 'bands', target => 'members', value => 'PAY', consent => 'shared');
+SELECT test.fails($$SELECT brackets(target => 'users', value => '"baseSalary"', dimensions => '{baseSalary}')$$, '22023');
 RESET ROLE;
 DELETE FROM community_state.rule;
 \set said `:run :'swap_table' || true`
@@ -75,7 +75,7 @@ SELECT test.holds((TABLE lost) ~ '^public.members: [^;]*$', (TABLE lost));
 
 -- After random renames and new columns, the view is reported exactly if a column that it does not
 -- read has a name that its consent column has had.
-SELECT community_core.forget_rules('members'), brackets(value => 'baseSalary'), setseed(0.139);
+SELECT community_core.forget_rules('members'), brackets(target => 'users', value => 'baseSalary'), setseed(0.139);
 CREATE TABLE consent_names AS SELECT 'shares' AS name;
 DO $$
 DECLARE
