@@ -126,7 +126,7 @@ class Guide(unittest.TestCase):
         feed = "community_core.audit_feed('topics', context => 'ticket 4711')"
         self.assertEqual(self.sql(f"SELECT count(DISTINCT transaction_id) FROM {feed}"), [(2,)])
 
-        self.sql("SELECT community_core.undo_changes('topics', context => 'ticket 4711')")
+        self.sql("SELECT community_core.revert_changes('topics', context => 'ticket 4711')")
         self.assertEqual(self.sql("SELECT title FROM topics ORDER BY id"), [("Hello",), ("Rules",)])
 
     def test_concurrent_async_sessions_keep_their_own_actors(self):

@@ -22,7 +22,7 @@ async function restoreOldest(post: Post): Promise<void> {
 }
 
 async function undoRequest(requestId: string | null | undefined): Promise<void> {
-  await sql`SELECT * FROM community_core.undo_changes(
+  await sql`SELECT * FROM community_core.revert_changes(
     'side.audit_log', context => ${requestId})`.execute(db);
 }
 
@@ -117,7 +117,7 @@ test("an undo brings back a post with its like, and a restore its first title", 
   await prisma.post.delete({ where: { id: post.id } });
   const [deletion] = await historyOf(post.id);
   await prisma.$queryRaw`SELECT *
-    FROM community_core.undo_transaction('"Post"', ${deletion.entry})`;
+    FROM community_core.revert_changes('"Post"', ${deletion.entry})`;
   assert.equal((await reload(post)).likeCount, 1);
 
   await restoreOldest(post);

@@ -39,7 +39,7 @@ class CommittedTest < ActionDispatch::IntegrationTest
   end
 
   def revert(table, context)
-    sql("SELECT * FROM community_core.undo_changes(?, context => ?)", table, context)
+    sql("SELECT * FROM community_core.revert_changes(?, context => ?)", table, context)
   end
 
   test "the transactions of a request are reverted together" do
