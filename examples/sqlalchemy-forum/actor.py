@@ -16,9 +16,9 @@ def set_actor(session: Session, _: object, connection: Connection) -> None:
         connection.execute(SET_ACTOR, session.info["actor"])
 
 
-def act_as(session: Session, user_id: object, context: str = "") -> None:
+def act_as(session: Session, user_id: object, context: object = None) -> None:
     claims = "" if user_id is None else json.dumps({"sub": str(user_id)})
-    context = context or str(uuid.uuid4())
+    context = str(context or uuid.uuid4())
     session.info["actor"] = {"claims": claims, "context": context}
     if session.in_transaction():  # Loading the user has begun one.
         session.execute(SET_ACTOR, session.info["actor"])

@@ -17,7 +17,8 @@ pub enum Change {
 
 pub trait Watcher {
     /// Handles an invalidation. PostgreSQL can deliver one whenever it acquires a lock, even while
-    /// the watcher is building a cache entry. An abort delivers them too, so this must not allocate.
+    /// the watcher is building a cache entry. An abort delivers them too, so this must not
+    /// allocate.
     fn changed(&self, change: Change);
 }
 
