@@ -108,7 +108,9 @@ class Checks(MachineTest):
             return sorted(call for call in self.calls_of(command) if not call.startswith(("setup", "copy-postgres")))
 
         whole = checks(".ci/run")
-        self.assertEqual(whole, checks(".ci/run lint && .ci/run examples && .ci/run test-15 && .ci/run stock-18"))
+        parts = checks(".ci/run lint && .ci/run examples && .ci/run test-15 && .ci/run stock-18")
+        self.assertEqual([call for call in whole if "18" not in call], [call for call in parts if "18" not in call])
+        self.assertEqual([call for call in whole if "18" in call], ["test-stock 18 engines::pair::"])
         self.assertLess({"lint", "test-rails 15", "test 15 --quick", "test 15 --remaining"}, set(whole))
 
     def test_ci_fails_if_a_step_fails_in_the_foreground_or_the_background(self) -> None:
