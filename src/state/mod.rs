@@ -44,6 +44,7 @@ const ADDED_TABLES: &[(&str, &str)] = &[
     ("daily_check", include_str!("daily_check.sql")),
     ("rule", include_str!("rule.sql")),
     ("setting", include_str!("setting.sql")),
+    ("waiting_erasure", include_str!("waiting_erasure.sql")),
 ];
 
 /// Checks whether `community_state` has the table. One that a newer release added is missing before

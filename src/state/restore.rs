@@ -20,6 +20,7 @@ const PAUSE: &str = "SELECT true FROM pg_sleep(0.05), pg_stat_clear_snapshot()";
 const PRIMARY_KEYS: &[(&str, &str)] = &[
     ("catch_up", "schema, ordinal"),
     ("erasure", "people, id"),
+    ("waiting_erasure", "people, id, deleted_at"),
     ("module_run", "schema, kind, started_at"),
     ("former_link", "id"),
     ("postponed_erasure", "log, subject"),
