@@ -12,7 +12,7 @@ from django.db import connection, transaction
 from oscar.test import factories
 from report import Report, sql
 
-MOST_DECLARATIONS = 25
+MOST_LINES = 40
 QUESTIONS = "SELECT check_name, detail FROM community_core.status() WHERE level <> 'ok'"
 
 
@@ -80,24 +80,20 @@ def dump(*options: str) -> str:
     return subprocess.run(["pg_dump", *options], check=True, stdout=subprocess.PIPE, text=True).stdout
 
 
-def declare(file: str) -> int:
-    """Runs the calls in a file, and returns their number."""
-    calls = Path(__file__).with_name(file).read_text()
+def answer_doctor() -> None:
     with connection.cursor() as cursor:
-        cursor.execute(calls)
+        cursor.execute(Path(__file__).with_name("oscar_answers.sql").read_text())
         cursor.execute("CALL community_core.maintain()")
-    return calls.count("community_core.")
 
 
 def main(variant: str) -> None:
     report = Report()
     sql("SELECT community_core.audit_tables()")
     sql("SELECT community_core.declare_people('auth_user')")
-    answers = declare("oscar_answers.sql")
-    report.expect_none(f"status() is quiet after {answers} declarations", sql(QUESTIONS))
-    report.expect_none(f"these are at most {MOST_DECLARATIONS}", answers > MOST_DECLARATIONS)
-    children = declare("oscar_children.sql")
-    report.expect_none(f"it stays quiet after {children} more for the children", sql(QUESTIONS))
+    lines = str(sql("SELECT hint FROM community_core.status() WHERE check_name = 'personal_data'")).count(", NULL, ")
+    report.expect_none(f"the statement has {lines} lines, and at most {MOST_LINES}", lines > MOST_LINES)
+    answer_doctor()
+    report.expect_none("status() is quiet after one round of answers", sql(QUESTIONS))
 
     User.objects.create_user("clerk")
     objects("catalogue.Option").create(name="Engraving")

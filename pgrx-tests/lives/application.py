@@ -132,7 +132,8 @@ class Life:
         self.is_recorded = True
         if self.declares_people:
             self.run("SELECT community_core.declare_people('@users')")
-            for column, answer in {**dict.fromkeys(PARTIES, "exported => false"), "comments.post_id": "holds => 'nobody'"}.items():
+            of_posts = {"comments.post_id": "holds => 'nobody'", "photos.post_id": "holds => 'parent', exported => false"}
+            for column, answer in {**dict.fromkeys(PARTIES, "exported => false"), **of_posts}.items():
                 self.run(f"SELECT community_core.declare_personal_data('@{column.split('.')[0]}', %s, {answer})", self.name(column))
 
     def migrate(self, sql: str) -> None:

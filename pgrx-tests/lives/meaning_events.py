@@ -64,6 +64,7 @@ def move_foreign_key(life: Life, how: str) -> None:
 def reuse_slug(life: Life, when: str) -> None:
     log = add_child(life, "topics", "@topics.user_id KEY_TYPE NOT NULL, slug text UNIQUE", {"topics.user_id": "users"})
     add_child(life, "replies", "slug text NOT NULL REFERENCES @topics (slug) ON DELETE CASCADE", {})
+    life.run("SELECT community_core.declare_rows('@replies', 'slug', 'no')")
     life.run("SELECT community_core.set_option(%s, 'hold', %s)", log, "a lawsuit" if when == "under_hold" else None)
     leaver, successor = add_person(life), add_person(life)
     for person in leaver, successor:

@@ -5,8 +5,8 @@ $$Declares the table that contains your users, so that their data can be exporte
 
 Each column that references the table is added to the personal data map, including those of later migrations. The export
 excludes columns that look like secrets, and rows on which the person only acted or that reference several people. A
-notice reports such rows, and `declare_personal_data` overrides these defaults. `status()` reports the columns and tables
-that need your decision.
+notice reports such rows, and `declare_rows` overrides these defaults. `doctor()` prints one statement with the tables that
+need your decision.
 
 When the deletion of a person commits, the values of their rows are erased from the audit logs. This applies to tables
 that are audited as erasable, and to those that were until you skipped or stopped them.
@@ -30,7 +30,7 @@ $$;
 COMMENT ON FUNCTION undeclare_people(regclass) IS
 $$Undoes `declare_people`, and changes no row.
 
-Declarations made with `declare_personal_data` are retained.
+Declarations made with `declare_rows` or `declare_personal_data` are retained.
 
 Arguments:
 - table: A table of the caller.

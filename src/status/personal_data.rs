@@ -6,11 +6,13 @@ use super::check::Inspection;
 use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::fix::Fix;
 use crate::engines::person::erasure::indexes::missing_indexes;
-use crate::engines::person::questions::{questionnaire, wording};
+use crate::engines::person::questions::questionnaire;
 
 /// Returns one warning for each table of people whose map needs decisions by the owner, such as
 /// whether a column without a foreign key references a person.
 pub fn questions(run: &Inspection) -> Vec<Finding> {
+    // `doctor()` prints one statement for all tables of people, so the first finding has all parts.
+    let mut sections = questionnaire::sections(run.open_questions());
     let open = run
         .open_questions()
         .iter()
@@ -22,8 +24,8 @@ pub fn questions(run: &Inspection) -> Vec<Finding> {
             .map(|question| question.text.as_str())
             .collect();
         Finding {
-            fixes: wording::fixes(&one.questions),
-            parts: Some(questionnaire::next_round(&one.questions)),
+            fixes: questionnaire::fixes(&one.questions),
+            parts: Some(std::mem::take(&mut sections)),
             ..Finding::warning(&one.people, texts.join("; ")).with_value(texts.len() as i64)
         }
     })

@@ -1,4 +1,5 @@
 -- Defines the open questions of status(), and a function that runs the first call of their hints that matches a pattern.
+\ir lines.sql
 SET search_path = public, community_core;
 CREATE VIEW test.asked AS
 SELECT coalesce(string_agg(detail, '; '), '') AS detail, string_agg(hint, ';') AS hint FROM status() WHERE check_name = 'personal_data';

@@ -1,6 +1,7 @@
 -- modules: none
--- Random tables refer to patrons under various names, with and without foreign keys. Each question
--- gets a random one of its answers. The primary key of `asked` rejects a second question on a column.
+-- Random tables refer to patrons under various names, with and without foreign keys. Each line
+-- gets a random answer. The primary key of `asked` rejects a second question on a column.
+\ir ../../engines/person/lines.sql
 \ir ../../engines/audit/warnings.sql
 CREATE TABLE patrons (id bigint PRIMARY KEY);
 CREATE TABLE pledges (id int PRIMARY KEY, patron bigint REFERENCES patrons, payee bigint REFERENCES patrons);
@@ -23,12 +24,12 @@ CREATE TEMP TABLE asked (subject text PRIMARY KEY);
 INSERT INTO asked VALUES ('public.farewells.patron');
 DO $$
 DECLARE
-    question text;
+    line test.lines;
 BEGIN
-    FOR round IN 1..4 LOOP
-        FOR question IN SELECT (regexp_matches(hint, '/\* (.*?) \*/', 'g'))[1] FROM test.warnings LOOP
-            INSERT INTO asked VALUES (substring(question FROM 'public[.\w]+'));
-            EXECUTE pg_temp.any_of(VARIADIC ARRAY(SELECT (regexp_matches(question, 'SELECT [^;]+', 'g'))[1]));
+    FOR round IN 1..2 LOOP
+        FOR line IN TABLE test.lines LOOP
+            INSERT INTO asked VALUES (line.t || '.' || line.c);
+            PERFORM declare_rows(line.t, line.c, pg_temp.any_of('own', 'shared', 'no'));
         END LOOP;
     END LOOP;
 END $$;

@@ -1,5 +1,5 @@
 -- modules: none
--- A board copies the name and the address of its last poster. Another question follows that on its key.
+-- A board copies the name and the address of its last poster. A page copies the name of its last editor.
 \ir ../report.sql
 \ir ../../engines/audit/warnings.sql
 CREATE TABLE users (id int PRIMARY KEY, username text);
@@ -10,12 +10,12 @@ SELECT audit_tables();
 SELECT declare_people('users');
 CALL maintain();
 
-SELECT split_part(report, E'\n\n', 1) AS boards, split_part(report, E'\n\n', 2) AS pages FROM test.report() AS report \gset
-SELECT test.holds(:'boards' ~ 'last_post_user_id.*own\s+rows.*last_post_username', :'boards'),
-       test.holds(:'pages' ~ 'lastEditorId.*lastEditorname' AND :'pages' !~ 'boards', :'pages');
+SELECT test.report() AS report \gset
+SELECT test.holds(:'report' ~ 'last_post_user_id.*own\s+rows.*last_post_username', :'report'),
+       test.holds(:'report' ~ 'lastEditorId.*lastEditorname', :'report');
 SELECT hint FROM test.warnings \gexec
 SELECT test.equal(count(*), 0, 'tables with exclusions after the unchanged hint') FROM audit_tables() WHERE excluded <> '{}';
 
-SELECT replace(test.sql_of(:'boards'), ', NULL)', ', false)') \gexec
-SELECT test.equal(ARRAY(SELECT unnest(excluded) FROM audit_tables() ORDER BY 1), '{last_post_email,last_post_username}');
+SELECT replace(test.sql_of(:'report'), ', NULL,', ', ''no'',') \gexec
+SELECT test.equal(ARRAY(SELECT unnest(excluded) FROM audit_tables() ORDER BY 1), '{lastEditorname,last_post_email,last_post_username}');
 SELECT test.holds(report !~ 'last_post|lastEditor', report) FROM test.report() AS report;

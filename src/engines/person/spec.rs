@@ -77,6 +77,27 @@ pub struct Entry {
     /// the table back on the map. Release 0.5.0 did not store this.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub known_keys: Option<Vec<String>>,
+    /// Set if `declare_rows` has stored the declaration.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub answer: Option<Answer>,
+}
+
+/// The argument `answer` of `declare_rows`, which says whether the rows are a person's.
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Answer {
+    Own,
+    /// The rows are exported, but a row's log entries are erased only once it is deleted.
+    Shared,
+    No,
+}
+
+impl Answer {
+    pub fn named(name: &str) -> Answer {
+        let unknown =
+            |_| error::raise(errors::unknown_choice("answer", name, "own, shared and no"));
+        serde_json::from_value(name.into()).unwrap_or_else(unknown)
+    }
 }
 
 /// The argument of `declare_personal_data` in which a column was given: `column_name`, `exclude`,
@@ -140,6 +161,10 @@ impl Entry {
         let mut names = secrets::suspects_by(lists, table, &self.columns_with(Role::Excluded));
         names.retain(|name| *name != self.key());
         names
+    }
+
+    pub fn is_shared(&self) -> bool {
+        self.answer == Some(Answer::Shared)
     }
 
     pub fn key(&self) -> String {

@@ -7,7 +7,7 @@ CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE comments (id int PRIMARY KEY, user_id int REFERENCES users DEFERRABLE INITIALLY DEFERRED, email text);
 SELECT audit_changes('comments', erasable => true), set_option('comments', 'record', 'changes'), declare_people('users');
 SELECT test.equal(count(*), 1, 'hints to declare the column')
-FROM status() WHERE check_name = 'personal_data' AND hint ~ 'declare_personal_data.*comments.*user_id';
+FROM status() WHERE check_name = 'personal_data' AND hint ~ 'declare_rows.*comments.*user_id';
 SELECT declare_personal_data('comments', 'user_id');
 INSERT INTO users VALUES (1), (2);
 INSERT INTO comments VALUES (1, 1, 'ada@example.org'), (2, 2, 'bob@example.org');

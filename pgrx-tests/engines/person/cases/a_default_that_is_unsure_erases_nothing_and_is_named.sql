@@ -1,4 +1,5 @@
 -- modules: none
+\ir ../lines.sql
 SET search_path = public, community_core;
 CREATE TABLE users (id bigint PRIMARY KEY, name text);
 CREATE TABLE invoices (id int PRIMARY KEY, approved_by bigint REFERENCES users ON DELETE SET NULL, body text);
@@ -12,9 +13,10 @@ SELECT audit_changes(t, erasable => true) FROM unnest('{users,invoices,tickets,c
 SELECT count(*) FROM declare_people('users');
 CREATE VIEW gaps AS SELECT * FROM status() WHERE check_name = 'personal_data';
 CREATE VIEW logged AS SELECT string_agg(DISTINCT image ->> 'body', ' ') AS texts FROM audit_log, unnest(ARRAY[old_data, new_data]) image;
-SELECT test.equal(count(*), 1), test.equal(min(value), 6),
-       test.holds(min(detail) ~ 'logins.targetUserId.*comments.created_by.*invoices.approved_by.*tickets.owner_id' AND min(detail) ~ 'devices' AND min(detail) ~ 'prices', min(detail))
+SELECT test.equal(count(*), 1), test.equal(min(value), 5),
+       test.holds(min(detail) ~ 'logins.targetUserId.*comments.created_by.*tickets.owner_id.*versions.*devices', min(detail))
 FROM gaps;
+SELECT test.holds(detail ~ 'invoices.approved_by.*prices', detail) FROM status() WHERE check_name = 'personal_data_left_out';
 
 SELECT declare_personal_data('logins', 'targetUserId', exported => false), declare_parent('devices', 'login_id', 'logins');
 SELECT test.fails($$SELECT declare_parent('devices', 'login_id', 'gaps')$$, '42809');
@@ -39,8 +41,8 @@ SELECT test.equal(texts, 'invoice ticket') FROM logged;
 
 SELECT declare_personal_data('sessions', 'targetUserId');
 SELECT hint FROM gaps \gexec
-SELECT call[1] FROM gaps, regexp_matches(hint, '/\*[^:]*: (SELECT [^;]*);', 'g') call \gexec
+SELECT declare_rows(t, c, 'own') FROM test.lines;
 SELECT test.equal(count(*), 0) FROM status() WHERE check_name IN ('personal_data', 'attachment');
 SELECT test.holds(undeclare_personal_data('devices', 'login_id'));
-SELECT test.equal(detail, 'no erasure reaches the recording of public.devices') FROM gaps;
+SELECT test.holds(detail ~ 'no erasure reaches the recording of public.devices', detail) FROM status() WHERE check_name = 'personal_data_left_out';
 SELECT test.equal(count(*), 0) FROM verify_audit();

@@ -3,7 +3,7 @@
 CREATE TABLE users (id int PRIMARY KEY, body text);
 CREATE TABLE contacts (id int PRIMARY KEY);
 CREATE TABLE boards (id int PRIMARY KEY, owner_id int NOT NULL REFERENCES users ON DELETE CASCADE, body text);
-CREATE TABLE cards (id int PRIMARY KEY, board_id int REFERENCES boards, updated_by int REFERENCES users, body text);
+CREATE TABLE cards (id int PRIMARY KEY, board_id int NOT NULL REFERENCES boards, updated_by int REFERENCES users, body text);
 CREATE TABLE replies (id int PRIMARY KEY, board_id int REFERENCES boards, user_id int NOT NULL REFERENCES users, body text);
 CREATE TABLE plans (id int PRIMARY KEY, owner_type text, owner_id int, body text);
 CREATE TABLE "odd */ notes" (id int PRIMARY KEY, user_id int, checked_by_user_id int, body text);
@@ -12,6 +12,7 @@ CREATE TABLE api_token (key text PRIMARY KEY, user_id int NOT NULL REFERENCES us
 CREATE TABLE likes (user_id int REFERENCES users, liked_id int REFERENCES users, yes boolean, body text, PRIMARY KEY (user_id, liked_id));
 CREATE TABLE matches (user_id int REFERENCES users, other_id int REFERENCES users, PRIMARY KEY (user_id, other_id), CHECK (user_id < other_id));
 \ir ../logged.sql
+\ir ../lines.sql
 SELECT create_mutual_choice('likes', '{}', 'user_id', 'liked_id', 'yes', 'matches');
 \set said `PGOPTIONS= psql -qXAt -c "SELECT FROM community_core.declare_people('users'), community_core.declare_people('contacts') c" 2>&1`
 SELECT test.holds(:'said' ~ 'likes' AND :'said' !~ 'liked_id', :'said');
@@ -26,8 +27,8 @@ INSERT INTO api_token VALUES ('k', 1, 'token');
 INSERT INTO likes VALUES (2, 1, true, 'other');
 
 SELECT hint FROM test.questions \gexec
-SELECT test.equal(string_agg(name[1], ' ' ORDER BY name[1] COLLATE "C"), 'api_token.user_id complaints.accused_id complaints.created_by likes.liked_id '
-                  'likes.user_id matches.other_id matches.user_id plans.owner_id replies.board_id', 'only the acting keys are settled')
+SELECT test.equal(string_agg(name[1], ' ' ORDER BY name[1] COLLATE "C"), 'api_token.user_id cards.board_id complaints.accused_id '
+                  'complaints.created_by likes.user_id matches.other_id matches.user_id plans.owner_id', 'nothing is settled')
 FROM test.questions, regexp_matches(detail, 'public\.(\w+\.\w+)', 'g') name;
 SELECT hint FROM test.questions \gexec
 SELECT test.equal(test.exported('1'), 'ada');
@@ -37,10 +38,10 @@ SELECT test.equal(count(*), 6) FROM audit_log WHERE new_data ->> 'body' = 'other
 SELECT test.equal(texts, 'other plan') FROM test.logged;
 SELECT test.holds(test.remains('1') ~ 'likes.liked_id key 1', test.remains('1'));
 
--- Every offered call is valid. Those for a polymorphic key and a choice export no row of another.
+-- The answer for a polymorphic key exports no row of another, and no line offers the chosen person's key.
 ALTER TABLE "odd */ notes" RENAME TO notes;
-CREATE TABLE test.calls AS SELECT call[1] FROM test.questions, regexp_matches(hint, ': (SELECT [^;]*);', 'g') call;
-SELECT call FROM test.calls WHERE call ~ 'plans|liked_id|notes' AND call !~ 'nobody|exported' \gexec
+SELECT declare_rows(t, c, 'own') FROM test.lines WHERE t || c ~ 'plans|liked_id|notes';
+SELECT test.equal(count(*), 0, 'offers of liked_id') FROM test.lines WHERE c || note ~ 'liked_id';
 SELECT test.equal(test.exported('1'), 'ada plan');
-TABLE test.calls \gexec
+SELECT declare_rows(t, c, 'no') FROM test.lines;
 SELECT test.equal(string_agg(detail, '; '), NULL) FROM test.questions;

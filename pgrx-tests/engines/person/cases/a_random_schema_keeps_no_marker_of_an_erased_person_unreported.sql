@@ -22,6 +22,10 @@ BEGIN
             PERFORM declare_people(name::regclass);
         ELSIF link = 'declared' THEN
             PERFORM declare_parent(name::regclass, 'up', format('round_%s.t%s', round, parent)::regclass);
+        ELSIF link IN ('NO ACTION', 'RESTRICT') AND parent > 0 THEN
+            -- Such a nullable key makes no default child.
+            PERFORM declare_rows(name::regclass, 'up', 'own');
+            link := 'declared';
         END IF;
         EXECUTE format($i$INSERT INTO %s SELECT n, n, format('mark-%s-%%s', n) FROM generate_series(1, 3) n$i$, name, round);
         INSERT INTO test.drawn VALUES (round, number, parent, link, name);

@@ -1,6 +1,6 @@
 -- release: 0.4.0
 CREATE TABLE shop.invoices (id int PRIMARY KEY, approved_by bigint REFERENCES shop.members ON DELETE SET NULL, api_token text);
-CREATE TABLE shop.remarks (id int PRIMARY KEY, order_id bigint REFERENCES shop.orders);
+CREATE TABLE shop.remarks (id int PRIMARY KEY, order_id bigint NOT NULL REFERENCES shop.orders);
 CREATE TABLE shop.logins (id int PRIMARY KEY, member_id bigint, auth_token text);
 -- These are the triggers that release 0.4.0 wrote.
 SELECT community_core.declare_personal_data('shop.logins', 'member_id');
@@ -14,7 +14,8 @@ INSERT INTO shop.invoices VALUES (1, 1, 'x');
 SELECT test.holds(:'said' ~ 'WARNING[^\n]*"approved_by" of shop.invoices' AND :'said' ~ 'WARNING[^\n]*"order_id" of shop.remarks', :'said');
 SELECT test.equal(named, 0) FROM secrets;
 SELECT test.equal(count(*), 0) FROM community_core.export_person_of('shop.members', '1') WHERE table_name = 'shop.invoices';
-SELECT 'SELECT ' || call[1] FROM regexp_matches(:'said', 'To restore it, call ([^\n]*)\.', 'g') call \gexec
+SELECT test.holds(:'said' ~ 'shop.invoices[^\n]*\nHINT[^\n]*doctor' AND :'said' !~ 'declare_', :'said');
+SELECT community_core.declare_rows('shop.invoices', 'approved_by', 'own');
 SELECT test.equal(data, '{"id": 1, "approved_by": 1}') FROM community_core.export_person_of('shop.members', '1') WHERE table_name = 'shop.invoices';
 
 ALTER TABLE shop.logins ADD otp_secret text;

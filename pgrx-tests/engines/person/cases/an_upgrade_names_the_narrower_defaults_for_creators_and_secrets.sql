@@ -9,6 +9,7 @@ SELECT test.equal(count(*), 0, 'before the update') FROM erase_person('members',
 SELECT test.equal(count(*), 0) FROM export_person_of('members', '1') WHERE table_name = 'shop.sessions';
 
 \set said `psql -qXAt -c "ALTER EXTENSION community_core UPDATE" 2>&1`
-SELECT 'SELECT ' || call[1] FROM regexp_matches(:'said', 'To restore it, call ([^\n]*)\.', 'g') call \gexec
+SELECT test.holds(:'said' ~ 'shop.patients.*doctor.*shop.sessions.*doctor' AND :'said' !~ 'declare_', :'said');
+SELECT declare_rows('patients', 'created_by', 'own'), declare_rows('sessions', 'member_id', 'own');
 SELECT test.equal(sum(erased), 1) FROM erase_person('members', '1') WHERE table_name = 'shop.patients';
 SELECT test.equal(count(*), 1) FROM export_person_of('members', '1') WHERE table_name = 'shop.sessions';

@@ -7,6 +7,7 @@ CREATE TABLE carts (id int PRIMARY KEY, token text UNIQUE, pin text, user_id int
 CREATE TABLE lines (id int PRIMARY KEY, cartToken text NOT NULL REFERENCES carts (token) ON DELETE CASCADE, body text);
 SELECT audit_tables(exclude => '{carts.pin}');
 SELECT declare_people('users');
+SELECT declare_rows('lines', 'carttoken', 'own');
 CREATE VIEW question AS SELECT detail, hint FROM status() WHERE check_name = 'personal_data';
 
 SELECT test.equal(count(*), 1, 'questions about lines.carttoken') FROM question WHERE detail ~ '"carttoken", which the recording of public.lines excludes';

@@ -6,6 +6,7 @@ CREATE TABLE messages (id int PRIMARY KEY, session_id int NOT NULL REFERENCES "C
 SELECT audit_tables();
 SELECT declare_people('users');
 SELECT declare_personal_data('"Chat''s_sessions"', 'user_id');
+SELECT test.reply('messages', 'own');
 SELECT hint FROM test.asked \gexec
 SELECT test.holds(detail ~ '^public.messages.session_id leads .*Chat.*no erasable recording', detail) FROM test.asked;
 

@@ -1,5 +1,6 @@
 -- modules: none
 -- A shop has subtypes of its orders, and addresses and countries that orders share with other tables.
+\ir ../lines.sql
 SET search_path = public, community_core;
 \ir ../../audit/logged_words.sql
 \ir ../../../support/hints.sql
@@ -14,6 +15,7 @@ CREATE TABLE orders (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users O
 CREATE TABLE items (order_id int REFERENCES orders, place int, PRIMARY KEY (order_id, place));
 SELECT audit_tables();
 SELECT declare_people('users');
+SELECT test.reply('items', 'no');
 INSERT INTO users VALUES (1, 'Ann', NULL), (2, '', '{"town": "Porto"}'), (3, '', '{}'), (4, 'Dora', NULL);
 INSERT INTO addresses VALUES (1, 'Quay'), (2, 'Lane');
 INSERT INTO orders VALUES (1, 4, 1);
@@ -35,13 +37,15 @@ SELECT test.equal(test.logged('Ann Porto Reactivated'), 'Reactivated');
 CREATE TABLE gifts (order_ptr_id int PRIMARY KEY REFERENCES orders ON DELETE CASCADE, greeting text);
 SELECT audit_tables();
 INSERT INTO gifts VALUES (1, 'Cheers');
-SELECT substring(hint FROM ': (SELECT .*?);') FROM test.problems \gexec
+SELECT test.equal(detail, 'public.gifts.order_ptr_id extends a person''s row, but is not exported') FROM test.problems;
+SELECT test.reply('gifts', 'own');
 SELECT test.equal(count(*), 1, 'exported gifts') FROM export_person_of('users', '4') WHERE data ? 'greeting';
 
 DELETE FROM users WHERE id = 4 \; DELETE FROM addresses WHERE id = 1;
 SELECT detail, hint FROM test.problems \gset
-SELECT test.equal(:'detail', 'no erasure reaches the recording of public.addresses'), test.holds(:'hint' ~ 'settle_leftovers');
-SELECT substring(:'hint' FROM ': (SELECT .*?);') \gexec
+SELECT test.holds(:'detail' ~ '^no erasure reaches the recording of public.addresses'), test.holds(:'hint' ~ 'settle_leftovers');
+SELECT test.reply('addresses', 'own');
+SELECT test.reply('depots', 'no');
 SELECT settle_leftovers('addresses', 'erase_unknown');
 SELECT test.equal(test.logged('Quay'), '');
 

@@ -2,6 +2,7 @@
 -- In a schema without foreign keys, Bob's letter quotes Ada, and prices.stamp_id only looks like a
 -- link to her saved stamps. Calls from the hint of status() are run, and Ada is exported and
 -- deleted.
+\ir ../lines.sql
 SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE letters (id int PRIMARY KEY, user_id int, quoted_user_id int, body text);
@@ -19,7 +20,8 @@ INSERT INTO prices VALUES (1, 'price');
 SELECT hint FROM status() WHERE check_name = 'personal_data' \gexec
 SELECT test.equal(count(*), 1, 'the hint decides nothing') FROM export_person_of('users', '1');
 SELECT call[1] FROM status(), regexp_matches(hint, ': (SELECT [^;]*);', 'g') call
-WHERE call[1] ~ $$'user_id'\)|quoted_user_id.*exported|declare_parent|prices$$ \gexec
+WHERE call[1] ~ 'declare_parent|prices' \gexec
+SELECT declare_rows(t, c, CASE c WHEN 'user_id' THEN 'own' ELSE 'no' END) FROM test.lines;
 SELECT test.equal(count(*), 0, 'open questions') FROM status() WHERE check_name = 'personal_data';
 SELECT test.equal(count(*), 0, 'exported rows that belong to others') FROM export_person_of('users', '1') WHERE data::text ~ 'bob|price';
 DELETE FROM users WHERE id = 1;

@@ -89,14 +89,16 @@ pub fn queue_erasure(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) 
     };
     let mut values = search::start(&links, &person);
     let read = |visit: &Visit| {
-        // With ON DELETE SET NULL the row survives, and this link erases only deleted rows. Do not
-        // collect the row's key, or the entries of its children would be erased.
-        if visit.link.action == Some(KeyAction::Reset)
-            && visit.link.erasure_scope() == ErasureScope::Deleted
-        {
+        // With ON DELETE SET NULL the row survives, as does a shared row without a foreign key, and
+        // this link erases only deleted rows. Do not collect the row's key, or the entries of its
+        // children would be erased.
+        let link = visit.link;
+        let survives = link.action == Some(KeyAction::Reset)
+            || link.action.is_none() && link.entry.is_shared();
+        if survives && link.erasure_scope() == ErasureScope::Deleted {
             return Vec::new();
         }
-        if visit.link.column != source.key {
+        if link.column != source.key {
             return search::read_table(visit, &person);
         }
         let value = |key: &[String]| key.iter().map(|column| old(column)).collect();

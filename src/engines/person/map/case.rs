@@ -28,6 +28,9 @@ pub enum ErasureScope {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Declaration {
     Exported,
+    /// The answer `shared` of `declare_rows`: the rows are exported, but remain in use by other
+    /// people, as a public post does.
+    Shared,
     Unexported,
     /// Nothing is erased through the column: it was declared with `stays => true`,
     /// `holds => 'nobody'` or `holds => 'owned'`. The last erases the referenced rows through a
@@ -95,7 +98,7 @@ impl LinkCase {
             Self::Declared(declaration) | Self::OwnedRow(declaration) => match declaration {
                 Declaration::Exported => ErasureScope::All,
                 Declaration::Unexported if is_reset => ErasureScope::Nothing,
-                Declaration::Unexported => ErasureScope::Deleted,
+                Declaration::Shared | Declaration::Unexported => ErasureScope::Deleted,
                 Declaration::Kept => ErasureScope::Nothing,
             },
             Self::LoneKey if is_reset => ErasureScope::All,
@@ -164,6 +167,7 @@ mod claims_of_cases {
             (Unmapped, "user_id", [Nothing; 4]),
             (Declared(Exported), "updated_by", [All; 4]),
             (Declared(Unexported), "user_id", of_deleted_rows),
+            (Declared(Shared), "user_id", [Deleted; 4]),
             (Declared(Kept), "user_id", [Nothing; 4]),
             (OwnedRow(Exported), "id", [All; 4]),
             (NobodysTable, "id", [Nothing; 4]),

@@ -97,6 +97,15 @@ pub fn names_a_doer(column: &str) -> bool {
     matches!(&words[..], [.., deed, by] if by == "by" && is_deed(deed))
 }
 
+/// Checks whether a table seems to store the earlier states of other rows, as `post_edits` and
+/// Django's `wiki_pagerevision` do.
+pub fn has_revisions(table: &str) -> bool {
+    let last = words(table).pop().unwrap_or_default();
+    let ends_in = |ending: &&str| last.trim_end_matches('s').ends_with(ending);
+    let endings = ["version", "revision", "history", "historie", "edit"];
+    endings.iter().any(ends_in) && !["conversion", "credit"].iter().any(ends_in)
+}
+
 /// Guesses the name of a table's Rails model: `AdminUser` for `admin_users`. Returns two names if
 /// the plural is ambiguous: `parties` comes from `Party`, but `rookies` from `Rookie`. The guess is
 /// wrong for irregular plurals such as `children`.

@@ -39,7 +39,11 @@ pub fn declare(table: Oid, mut entry: Entry) {
                     .collect(),
             );
         }
-        if entry.stays || entry.holds == Holds::Nobody {
+        // A first answer `no` of `declare_rows` only confirms the default, under which a dropped
+        // foreign key still erases the older entries.
+        let confirms_default =
+            entry.answer.is_some() && map::declared(table, &entry.key()).is_none();
+        if (entry.stays || entry.holds == Holds::Nobody) && !confirms_default {
             former::forget(table, (!link.ignores_table()).then_some(&entry.key()));
         }
     }

@@ -67,6 +67,12 @@ fn id_columns(
     )
 }
 
+/// Checks whether foreign keys lead from the column to the id of a person or of an account.
+pub fn holds_ids(column: &ColumnRef, keys: &ForeignKeys) -> bool {
+    let (holders, accounts) = id_columns(&declared(), keys);
+    accounts.contains(column) || holders.iter().any(|ids| ids.contains(column))
+}
+
 /// Sets `Link::people` in each direct link to the tables of people whose ids the column contains. A
 /// column without a foreign key is matched by its type and name.
 pub fn assign_people(links: &mut [Link], all: &[Declared], keys: &ForeignKeys) {
@@ -95,8 +101,21 @@ pub fn assign_people(links: &mut [Link], all: &[Declared], keys: &ForeignKeys) {
     }
 }
 
+/// Whether a nullable key with NO ACTION or RESTRICT, such as `forums.last_post_id`, makes a child.
+#[derive(Clone, Copy, PartialEq)]
+pub enum OptionalKeys {
+    Ignored,
+    /// The rule of the releases before 0.11.0, which the upgrade compares with.
+    Followed,
+}
+
 /// Appends the default links of all tables of people to `links`, which contains the declared ones.
-pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
+pub fn add(
+    links: &mut Vec<Link>,
+    all: &[Declared],
+    keys: &ForeignKeys,
+    optional_keys: OptionalKeys,
+) {
     assign_people(links, all, keys);
 
     let (holders, accounts) = id_columns(all, keys);
@@ -143,6 +162,7 @@ pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
             keys,
             keys_to_people: &keys_to_people,
             ignored_tables: &ignored_tables,
+            optional_keys,
         };
         defaults.add_direct_links(holders);
         while defaults.add_children() {}
@@ -215,6 +235,7 @@ struct Defaults<'a> {
     /// The tables whose primary key is declared with `holds => 'nobody'`. They get no default
     /// links.
     ignored_tables: &'a [Oid],
+    optional_keys: OptionalKeys,
 }
 
 impl Defaults<'_> {
@@ -315,6 +336,7 @@ impl Defaults<'_> {
                 && !self.has_owning_key(key.child.table)
                 && self.keys.represents_key(key)
                 && !self.links.iter().any(is_named)
+                && (self.optional_keys == OptionalKeys::Followed || !key.is_optional())
             {
                 has_grown |= self.add(&key.child, Holds::Parent, LinkCase::Child);
             }

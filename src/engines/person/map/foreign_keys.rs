@@ -1,6 +1,7 @@
 //! Reads the database's foreign keys column by column, so that the personal data map can follow
 //! them from a table of people, such as `users`, to `orders.user_id` and `items.order_id`.
 
+use crate::attachment::table::Table;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::constraints::KeyAction;
 use pgrx::pg_sys::Oid;
@@ -32,6 +33,15 @@ pub struct ForeignKeyColumn {
     pub action: KeyAction,
     /// The foreign key has a PERIOD, so several parent rows can have the referenced value.
     pub is_temporal: bool,
+}
+
+impl ForeignKeyColumn {
+    /// Checks whether the key allows NULL and has NO ACTION or RESTRICT, like
+    /// `forums.last_post_id`. Nothing then suggests that the row belongs to the referenced one.
+    pub fn is_optional(&self) -> bool {
+        let column = || Table::of(self.child.table)?.column(&self.child.name);
+        self.action == KeyAction::Refuse && column().is_some_and(|column| !column.not_null)
+    }
 }
 
 /// A foreign key to `table`, with its referencing (`own`) and `referenced` columns in matching

@@ -308,10 +308,6 @@ pub fn read() -> Vec<StoredLink> {
 }
 
 /// Returns the former links that erasures follow for a table of people, or `auth.users` for `None`.
-pub fn of_people(people: Option<Oid>) -> Vec<Link> {
-    resolve(&read(), people)
-}
-
 fn resolve(stored: &[StoredLink], people: Option<Oid>) -> Vec<Link> {
     // Former links may only use the audit logs of the role that owns the table of people. On
     // Supabase, the owner of `auth.users` owns no log, so also try the owner of `former_link`. That

@@ -17,7 +17,8 @@ pub mod migrations;
 pub mod people;
 pub mod search;
 
-use self::foreign_keys::ForeignKeys;
+use self::defaults::OptionalKeys;
+use self::foreign_keys::{ColumnRef, ForeignKeys};
 use self::link::Link;
 use super::spec::{Entry, Holds, People};
 use crate::attachment::locks::SetupLocks;
@@ -31,6 +32,9 @@ use crate::pg::query;
 use pgrx::{PgRelation, pg_sys};
 
 const TRIGGER: &str = "personal_data_";
+
+const ERASURE_OF_SHARED_ROWS: &str =
+    "The rows are shared, so only the entries of deleted rows are erased, and the others are kept.";
 
 /// Runs `work` as the owner of the table `community_state.module`, so that the caller needs no
 /// privileges in that schema. Uses the current user if the table does not exist.
@@ -46,6 +50,19 @@ pub fn as_modules_owner<T>(work: impl FnOnce() -> T) -> T {
 
 /// Returns all current links, both declared and derived, ordered by table and column name.
 pub fn links() -> Vec<Link> {
+    read_links(None, OptionalKeys::Ignored)
+}
+
+/// Returns the links that the map would have if `column` were not declared.
+pub fn links_without(column: &ColumnRef) -> Vec<Link> {
+    read_links(Some(column), OptionalKeys::Ignored)
+}
+
+pub fn links_before_0_11_0() -> Vec<Link> {
+    read_links(None, OptionalKeys::Followed)
+}
+
+fn read_links(undeclared: Option<&ColumnRef>, optional_keys: OptionalKeys) -> Vec<Link> {
     let read = || {
         query::rows(include_str!("map.sql"), &[], |row| {
             let mut entry: Entry =
@@ -66,6 +83,7 @@ pub fn links() -> Vec<Link> {
         let keys = ForeignKeys::read();
         let mut links: Vec<_> = entries
             .map(|(table, entry)| Link::new(table, entry, &keys))
+            .filter(|link| Some(&link.column) != undeclared)
             .collect();
         links.extend(
             links
@@ -76,7 +94,12 @@ pub fn links() -> Vec<Link> {
 
         let people = defaults::declared();
         if !people.is_empty() {
-            defaults::add(&mut links, &people, &keys);
+            defaults::add(&mut links, &people, &keys, optional_keys);
+        }
+        for link in links.iter_mut().filter(|link| link.entry.is_shared()) {
+            let sentences = [link.entry.erasure.as_deref(), Some(ERASURE_OF_SHARED_ROWS)];
+            let sentences: Vec<_> = sentences.into_iter().flatten().collect();
+            link.entry.erasure = Some(sentences.join(" "));
         }
 
         links.sort_by_cached_key(|link| (link.table.name.to_string(), link.column.name.clone()));

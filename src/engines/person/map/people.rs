@@ -43,28 +43,17 @@ pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
     links
 }
 
-/// Sends a NOTICE if a link such as `letters.sender_id` is not exported by default, with the call
-/// that would export it. Stays silent about child tables such as `items`, and about rows that must
-/// be hidden from the person.
+/// Sends a NOTICE if a link such as `letters.sender_id` is not exported by default. Stays silent
+/// about child tables such as `items`, and about rows that must be hidden from the person.
 fn report_withheld(link: &Link, engines: &[&'static Engine]) {
     if let Some(withheld) = link
         .withheld
         .filter(|withheld| *withheld != Withheld::Indirect)
         && !wording::is_hidden_from_person(link, engines)
     {
-        let mut notice = errors::rows_left_out(
-            &link.table.name.to_string(),
-            &link.column.name,
-            withheld.reason(),
-            &link.call(true),
-        );
-        if matches!(withheld, Withheld::Acting | Withheld::Several) {
-            notice = notice.set_detail(
-                "Keep this default unless the person may see these rows, \
-                 which can contain other people's data.",
-            );
-        }
-        notice.report(PgLogLevel::NOTICE);
+        let table = link.table.name.to_string();
+        errors::rows_left_out(&table, &link.column.name, withheld.reason())
+            .report(PgLogLevel::NOTICE);
     }
 }
 

@@ -1,14 +1,12 @@
 //! Makes `status()` ask about undeclared foreign keys to `auth.users` (the *accounts*), such as
-//! `orders.user_id`. Once that column is declared, it asks about children such as `items.order_id`.
+//! `orders.user_id`, and about children such as `items.order_id`.
 //!
 //! Without `declare_people('auth.users')`, the personal data map connects an application's tables
 //! to the accounts only through declared columns, which are called *links*.
 
-use super::wording::{
-    IS_CHILD, OTHERWISE, Question, about, dismissal, exports_plainly, is_first_in_primary_key,
-};
-use super::{form, mentions, paths};
-use crate::attachment::feature::Engine;
+use super::survey::{Survey, SurveyedSchema};
+use super::wording::Question;
+use super::{paths, related};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::AuditedTable;
 use crate::engines::person::erasure::job;
@@ -17,85 +15,69 @@ use crate::engines::person::map::defaults;
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::link::{Link, Withheld};
 use crate::engines::person::spec::Holds;
-use crate::pg::catalog::{self, constraints::KeyAction};
+use crate::pg::catalog::constraints::KeyAction;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
-/// Returns the questions about those `tables` that the current user owns, and that have an erasable
-/// audit log or are ancestors of a table that has one.
-pub fn questions(
+/// Returns the columns of `tables` that contain an account's id by a foreign key, but that no
+/// export or erasure follows.
+pub fn undeclared_keys(
     accounts: &Table,
-    mut tables: Vec<Table>,
+    tables: &[Table],
     links: &[Link],
     keys: &ForeignKeys,
-    engines: &[&'static Engine],
-) -> Vec<Question> {
-    // After `declare_people('auth.users')`, `open_questions` already asks about the tables that
-    // have the same owner as `auth.users`. Skip these here, to avoid duplicates.
-    let surveyed_owner = defaults::key_of(accounts.oid).map(|_| accounts.owner);
-    let relevant = audited_with_ancestors(keys);
-    tables.retain(|table| {
-        relevant.contains(&table.oid)
-            && Some(table.owner) != surveyed_owner
-            && catalog::has_privileges_of(catalog::current_user(), table.owner)
-    });
-
-    let followed = followed_links(accounts.oid, &tables, links);
-    let personal = mentions::personal_tables(links);
+) -> Vec<Link> {
     let holders = keys.id_columns(ColumnRef::new(accounts.oid, "id"));
     let decided = links
         .iter()
         .filter(|link| link.withheld != Some(Withheld::OtherOwner));
-    let mut known = HashSet::<&ColumnRef>::from_iter(decided.map(|link| &link.column));
+    let mut known: HashSet<_> = decided.map(|link| &link.column).collect();
 
-    let mut questions = paths::unaudited_parents(&followed, accounts.oid);
-    questions.extend(
-        followed
-            .iter()
-            .filter_map(|link| paths::excluded_link(link, accounts.oid)),
-    );
-
-    for table in &tables {
+    let mut found = Vec::new();
+    for table in tables {
         let case = match holders.iter().filter(|one| one.table == table.oid).count() {
             1 => LinkCase::LoneKey,
             _ => LinkCase::OneOfSeveral,
         };
-
         for key in keys.iter().filter(|key| key.child.table == table.oid) {
-            let parent = followed
-                .iter()
-                .find(|link| link.table.oid == key.parent.table && !link.is_owned());
             if holders.contains(&key.child) && known.insert(&key.child) {
                 let mut link =
                     Link::of_default(table.clone(), &key.child.name, Holds::Person, keys);
                 link.case = case.with_name(&key.child.name, link.action);
-                questions.push(Question::of_account_key(&link, engines));
-            } else if let Some(Link { table: parent, .. }) = parent
-                && personal.contains(&parent.oid)
-                && parent.oid != table.oid
-                && parent.owner == table.owner
-                && key.action != KeyAction::Reset
-                && !key.is_temporal
-                && keys.represents_key(key)
-                && known.insert(&key.child)
-            {
-                let link = Link::of_default(table.clone(), &key.child.name, Holds::Parent, keys);
-                let doubt = format!("refers to an account's row of {}", parent.name);
-                let calls = vec![
-                    (IS_CHILD, link.call(true)),
-                    (OTHERWISE, dismissal(table, &key.child.name)),
-                ];
-                let fits =
-                    exports_plainly(&link) && !is_first_in_primary_key(table, &key.child.name);
-                let question = Question::choice(about(&link, &doubt), calls);
-                questions.push(question.in_form(
-                    fits.then_some(&form::CHILD_OF_ACCOUNT),
-                    table,
-                    &key.child.name,
-                ));
+                found.push(link);
             }
         }
     }
+    found
+}
+
+/// Returns the questions about the current user's tables. Asks about one of the `undeclared` keys
+/// only if its table has an erasable audit log, or is an ancestor of a table that has one.
+pub fn questions(accounts: &Table, undeclared: &[Link], schema: &SurveyedSchema) -> Vec<Question> {
+    // After `declare_people('auth.users')`, `open_questions` already asks about the tables that
+    // have the same owner as `auth.users`. Skip these here, to avoid duplicates.
+    let surveyed_owner = defaults::key_of(accounts.oid).map(|_| accounts.owner);
+    let mut tables: Vec<_> = schema.tables.iter().collect();
+    tables.retain(|table| Some(table.owner) != surveyed_owner && table.is_owned_by_caller());
+    let survey = Survey {
+        schema,
+        people: None,
+        mapped: followed_links(accounts.oid, &tables, &schema.links),
+        tables,
+    };
+
+    let mut questions = paths::unaudited_parents(&survey.mapped, accounts.oid);
+    for link in &survey.mapped {
+        questions.extend(paths::excluded_link(link, accounts.oid));
+    }
+
+    let relevant = audited_with_ancestors(&schema.keys);
+    for link in undeclared {
+        if relevant.contains(&link.table.oid) && survey.own(link.table.oid).is_some() {
+            questions.push(Question::of_account_key(link, schema.engines));
+        }
+    }
+    related::add_questions(&survey, &[], &mut questions);
     questions
 }
 
@@ -117,7 +99,7 @@ fn audited_with_ancestors(keys: &ForeignKeys) -> HashSet<Oid> {
 
 /// Returns the links in `tables` through which deleting an account erases its own rows and their
 /// children. Omits links that also lead to another table of people, which has its own questions.
-fn followed_links<'a>(accounts: Oid, tables: &[Table], links: &'a [Link]) -> Vec<&'a Link> {
+fn followed_links<'a>(accounts: Oid, tables: &[&Table], links: &'a [Link]) -> Vec<&'a Link> {
     let erasing = links.iter().filter(|link| {
         job::follows(link, None)
             && link.erasure_scope() != ErasureScope::Nothing

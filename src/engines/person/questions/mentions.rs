@@ -5,8 +5,7 @@
 //! A *link* is a column of the personal data map that references a person, directly
 //! (`orders.user_id`) or through parent rows (`items.order_id`).
 
-use super::form::from_values;
-use crate::attachment::fix::{Fix, FixStatement};
+use crate::attachment::fix::FixStatement;
 use crate::attachment::literal::text_array;
 use crate::engines::audit::log_copies::AuditedTable;
 use crate::engines::person::map::case::LinkCase;
@@ -17,7 +16,7 @@ use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{columns, quote_literal};
 use crate::text::secret::words;
 use pgrx::pg_sys::Oid;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::HashSet;
 
 /// The last words of column names that suggest a copy from a person's row, as in
 /// `last_poster_email`.
@@ -146,35 +145,4 @@ impl CopiedColumns {
             ),
         )
     }
-}
-
-/// Returns the `audit_tables(…, exclude => …)` statements that keep the copied columns out of the
-/// log, one for each schema.
-pub fn exclusions(all: &[&CopiedColumns]) -> Vec<Fix> {
-    if let [only] = all {
-        return vec![Fix::Choice(only.exclusion())];
-    }
-
-    let mut by_schema = BTreeMap::<_, Vec<_>>::new();
-    for CopiedColumns { table, columns } in all {
-        let rows = columns
-            .iter()
-            .map(|column| [table.relation.clone(), column.clone()]);
-        by_schema.entry(&table.schema).or_default().extend(rows);
-    }
-
-    let offer = |(schema, rows): (&String, Vec<_>)| {
-        Fix::choice(
-            "if a row only mentions a user, a copied name outlives an erasure. \
-             Do not accept this for the user's own rows, which are erased anyway. For other copies, \
-             replace NULL with false to keep them out of the log (an undo then cannot restore them)",
-            format!(
-                "SELECT community_core.audit_tables(ARRAY[t], {}, exclude => ARRAY[t || '.' || c])\n\
-                 {} AS copies (t, c, audited) WHERE NOT audited::bool",
-                quote_literal(schema),
-                from_values(&rows, ", NULL")
-            ),
-        )
-    };
-    by_schema.into_iter().map(offer).collect()
 }

@@ -1,13 +1,13 @@
-//! Makes `status()` ask about rows that foreign keys connect to a person, but that an export, or an
-//! erasure of audit log entries, would miss.
+//! Makes `status()` ask about rows that foreign keys connect to a person, but that an erasure of
+//! audit log entries would miss.
 //!
 //! A *link* is a column of the personal data map that references a person, directly
 //! (`orders.user_id`) or through parent rows (`items.order_id`).
 
-use super::wording::{IS_CHILD, OTHERWISE, Question, about, dismissal};
+use super::wording::{Question, about, dismissal};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::{AuditedTable, is_unerasable_by_default};
-use crate::engines::person::map::case::{ErasureScope, LinkCase};
+use crate::engines::person::map::case::ErasureScope;
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::link::Link;
 use crate::engines::person::spec::Holds;
@@ -108,50 +108,6 @@ fn dismissal_of(link: &Link) -> Option<String> {
         Some(key) if link.is_owned() => dismissal(&Table::of(key.table)?, &key.referenced[0]),
         _ => dismissal(&link.table, &link.column.name),
     })
-}
-
-/// Asks about child tables that are no longer exported since a migration removed one of their links
-/// (`former`). For example, `items.user_id` was dropped, and the remaining `items.order_id` is not
-/// exported by default. Unexported direct keys to people have their own questions.
-pub fn lost_exports(links: &[&Link], former: &[Link]) -> Vec<Question> {
-    let mut questions = Vec::new();
-    for own in links.chunk_by(|one, other| one.table.oid == other.table.oid) {
-        let table = &own[0].table;
-        let is_withheld = own
-            .iter()
-            .all(|link| link.withheld.is_some() || link.is_acting());
-        let lost = former
-            .iter()
-            .rfind(|link| link.table.oid == table.oid && named_the_owner(link));
-        let children: Vec<_> = own
-            .iter()
-            .filter(|link| link.case == LinkCase::Child)
-            .collect();
-
-        if is_withheld
-            && let Some(lost) = lost
-            && let Some(first) = children.first()
-        {
-            let mut calls: Vec<_> = children
-                .iter()
-                .map(|link| (IS_CHILD, link.call(true)))
-                .collect();
-            calls.push((OTHERWISE, first.call(false)));
-            let doubt = "once led to a person, and now no column exports the rows";
-            questions.push(Question::choice(about(lost, doubt), calls));
-        }
-    }
-    questions
-}
-
-/// Checks whether a link that a migration removed had identified the rows' owner, as `user_id`
-/// does. An unexported key to a parent did not, and neither did a key like `updated_by`.
-fn named_the_owner(former: &Link) -> bool {
-    match former.erasure_scope() {
-        ErasureScope::All | ErasureScope::Named => true,
-        ErasureScope::Deleted => former.parent.is_none() && !former.is_acting(),
-        ErasureScope::Nothing => false,
-    }
 }
 
 /// Checks whether the link is a person's id in a pure join table, such as `memberships`, which has

@@ -1,52 +1,37 @@
 //! Words the questions that `status()` and `doctor()` ask about the personal data map, such as
-//! whether a letter belongs to its `sender_id`. Each comes with the SQL calls that answer it. A
-//! *link* is a column that leads to a person, whose export and audit log erasure follow it.
+//! whether a letter belongs to its `sender_id`. Most offer columns for a line of the statement that
+//! calls `declare_rows`. The rare others come with their own calls.
 //!
-//! The hint of `status()` is valid SQL. Running it unchanged only confirms the defaults of the
-//! current map, because all other calls are commented out.
+//! A *link* is a column that leads to a person, whose export and audit log erasure follow it.
 
-use super::form::{self, Form};
+use super::line::{Offer, OfferKind};
 use super::mentions::CopiedColumns;
 use crate::attachment::feature::Engine;
-use crate::attachment::fix::{Fix, FixStatement, select};
+use crate::attachment::fix::{FixStatement, select};
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
-use crate::engines::person::map::case::{ErasureScope, LinkCase};
+use crate::engines::person::map::case::LinkCase;
 use crate::engines::person::map::column_names::{is_type_of, models_of, only_acts};
 use crate::engines::person::map::defaults::{self, Declared};
 use crate::engines::person::map::foreign_keys::ForeignKeys;
 use crate::engines::person::map::former;
 use crate::engines::person::map::link::{Link, Withheld};
-use crate::engines::person::spec::{Holds, Role};
-use crate::pg::catalog::constraints::KeyAction;
+use crate::engines::person::spec::Holds;
 use crate::pg::catalog::{columns, quote_ident, quote_literal};
+use pgrx::pg_sys::Oid;
 
 const IS_OWN: &str = "if the rows are the person's";
-const ONLY_MENTIONS: &str = "if the rows only mention the person";
-pub(super) const IS_CHILD: &str = "if the rows belong to that parent";
+const STAYS_SECRET: &str = "to keep each choice secret";
 pub(super) const OTHERWISE: &str = "otherwise";
-
-/// Which declaration preserves the current behaviour of a key like `updated_by`: `stays => true`,
-/// which erases nothing, or only `exported => false`.
-enum ActorDefault {
-    KeepEntries,
-    NoExport,
-}
+const ONLY_ACTED: &str = "names a person who may only have acted on the row";
 
 #[derive(Default)]
 pub struct Question {
     pub text: String,
-    /// A call that ends the question by declaring what already happens. It is not commented out.
-    pub(super) confirming_call: Option<String>,
+    pub(super) offers: Vec<Offer>,
     /// Alternative calls, each preceded by its condition, such as "if the rows are the person's".
-    choices: Vec<(&'static str, String)>,
-    /// The question is about a key to people, and not about a child table. `doctor()` asks these
-    /// first, because their answers determine which other questions remain.
-    pub(super) is_direct: bool,
-    /// The template with which `doctor()` combines similar questions into one statement, and this
-    /// question's table and column. `None` if the question is printed separately.
-    pub(super) form: Option<(&'static Form, [String; 2])>,
-    pub(super) copies: Option<CopiedColumns>,
+    pub(super) choices: Vec<(&'static str, String)>,
+    copies: Option<CopiedColumns>,
 }
 
 impl Question {
@@ -58,150 +43,103 @@ impl Question {
         }
     }
 
-    pub(super) fn in_form(
-        mut self,
-        form: Option<&'static Form>,
-        table: &Table,
-        column: &str,
-    ) -> Question {
-        self.form = form.map(|form| (form, [table.name.to_string(), column.to_owned()]));
-        self
+    pub(super) fn offering(text: String, offers: Vec<Offer>) -> Question {
+        Question {
+            text,
+            offers,
+            ..Question::default()
+        }
     }
 
-    fn direct(mut self, link: &Link, form: Option<&'static Form>) -> Question {
-        self.is_direct = true;
-        self.copies = CopiedColumns::beside(link);
-        let form = match link.entry.holds {
-            Holds::Person => form,
-            _ if form == Some(&form::OWNER) => Some(&form::INDIRECT_OWNER),
-            _ => None,
-        };
-        self.in_form(form, &link.table, &link.column.name)
+    /// Returns a sentence that needs no answer, and is only listed in `personal_data_left_out`.
+    pub(super) fn remark(text: String) -> Question {
+        Question::choice(text, Vec::new())
     }
 
-    pub(super) fn answers(&self) -> impl Iterator<Item = FixStatement> {
+    pub(super) fn is_remark(&self) -> bool {
+        self.offers.is_empty() && self.choices.is_empty()
+    }
+
+    pub(super) fn calls(&self) -> impl Iterator<Item = FixStatement> {
         self.choices
             .iter()
             .map(|(case, call)| FixStatement::new(case, select(call)))
     }
 
-    /// Returns the question about a key like `updated_by`, whose person may only have acted on the
-    /// row. If it is the table's only key to people, it also offers to declare that person the
-    /// owner.
-    fn of_actor(link: &Link, default: ActorDefault, engines: &[&'static Engine]) -> Question {
-        let (confirming_call, confirmation, decision) = match default {
-            ActorDefault::KeepEntries => (
-                link.call_that_keeps(),
-                &form::EDITOR,
-                &form::OWNER_OR_EDITOR,
-            ),
-            ActorDefault::NoExport => (link.call(false), &form::MENTION, &form::OWNER),
-        };
-        let mut question = Question {
-            text: about(link, "names a person who may only have acted on the row"),
-            confirming_call: Some(confirming_call),
-            ..Question::default()
-        };
-
-        if link.case != LinkCase::LoneActor || is_hidden_from_person(link, engines) {
-            return question.direct(link, Some(confirmation));
-        }
-        question.choices = vec![("if the rows are the person's after all", link.call(true))];
-        question.direct(link, exports_plainly(link).then_some(decision))
+    /// Returns the call that keeps a column such as `last_poster_name` out of the log.
+    pub(super) fn exclusion(&self) -> Option<FixStatement> {
+        self.copies.as_ref().map(CopiedColumns::exclusion)
     }
 
-    /// Returns the question about an undeclared foreign key to `auth.users`, which the map ignores:
-    /// does the account own the row, is it only mentioned, or neither?
+    fn of_key(link: &Link, doubt: &str, kind: OfferKind, note: &str) -> Question {
+        Question {
+            copies: CopiedColumns::beside(link),
+            ..Question::offering(about(link, doubt), vec![Offer::of_key(link, kind, note)])
+        }
+    }
+
+    /// Asks about a key like `updated_by` only if the row cannot exist without it, as a review
+    /// cannot without `reviewer_id`, or if the row has a copy of that person's name.
+    fn of_actor(link: &Link, doubt: &str, kind: OfferKind) -> Question {
+        let question = Question::of_key(link, doubt, kind, "");
+        if link.is_nullable && question.copies.is_none() {
+            return Question::remark(question.text);
+        }
+        question
+    }
+
+    /// Returns the question about an undeclared foreign key to `auth.users`, which the map ignores.
     pub(super) fn of_account_key(link: &Link, engines: &[&'static Engine]) -> Question {
-        if link.case.is_actor() {
-            return Question::of_actor(link, ActorDefault::KeepEntries, engines);
+        let doubt = "refers to an account, but is not declared";
+        if is_hidden_from_person(link, engines) {
+            Question::choice(about(link, doubt), vec![(STAYS_SECRET, link.call(false))])
+        } else if link.case.is_actor() {
+            Question::of_actor(link, ONLY_ACTED, OfferKind::Unmapped)
+        } else {
+            Question::of_key(link, doubt, OfferKind::Unmapped, "")
         }
-        let mut calls = vec![
-            (ONLY_MENTIONS, link.call(false)),
-            (OTHERWISE, dismissal(&link.table, &link.column.name)),
-        ];
-        if !is_hidden_from_person(link, engines) {
-            calls.insert(0, (IS_OWN, link.call(true)));
-        }
-        Question::choice(
-            about(link, "refers to an account, but is not declared"),
-            calls,
-        )
-        .direct(link, undeclared_id_form(link, engines))
     }
 
     /// Returns a question if it is doubtful that a link's rows belong to its person, or may be
     /// exported. Returns `None` for a clear case, such as a lone `orders.user_id` that cascades.
     pub(super) fn of_link(link: &Link, engines: &[&'static Engine]) -> Option<Question> {
-        let doubt = match link.withheld {
-            _ if link.may_hold_values() && !link.entry.confirmed => {
-                let undeclare = format!(
-                    "undeclare_personal_data({}, {})",
-                    link.table.literal(),
-                    quote_literal(&link.column.name)
-                );
-                let calls = vec![
-                    (
-                        "if it holds ids, repeat your call",
-                        link.call(link.entry.exported),
-                    ),
-                    (OTHERWISE, undeclare),
-                ];
-                return Some(
-                    Question::choice(
-                        about(
-                            link,
-                            "is declared as a person's id, but does not look like one",
-                        ),
-                        calls,
-                    )
-                    .direct(link, None),
-                );
-            }
-            Some(Withheld::Acting) => {
-                let keeps = link.erasure_scope() == ErasureScope::Nothing
-                    && link.action != Some(KeyAction::Reset);
-                let default = if keeps {
-                    ActorDefault::KeepEntries
-                } else {
-                    ActorDefault::NoExport
-                };
-                return Some(Question::of_actor(link, default, engines));
-            }
-            Some(Withheld::Several) => "names one of several parties",
-            Some(Withheld::Secret) => {
-                "is left out of the export, because the table seems to hold secrets"
-            }
+        if link.may_hold_values() && !link.entry.confirmed {
+            let doubt = "is declared as a person's id, but does not look like one";
+            let repetition = link.call(link.entry.exported);
+            let calls = vec![
+                ("if it holds ids, repeat your call", repetition),
+                (OTHERWISE, undeclare_call(link)),
+            ];
+            return Some(Question::choice(about(link, doubt), calls));
+        }
+
+        let (doubt, note) = match link.withheld {
+            Some(Withheld::Acting) => (ONLY_ACTED, ""),
+            Some(Withheld::Several) => ("names one of several parties", ""),
+            Some(Withheld::Secret) => (
+                "is left out of the export, because the table seems to hold secrets",
+                "looks secret",
+            ),
             None if link.case == LinkCase::LoneCreator => {
-                "may name a person who only entered the row"
+                ("may name a person who only entered the row", "exported now")
             }
             None if link.is_default() && link.is_nullable && link.can_outlive() => {
-                "has rows that can outlive the person"
+                ("has rows that can outlive the person", "exported now")
             }
             _ => return None,
         };
 
-        let case = match link.withheld {
-            Some(Withheld::Secret) => "if no exported column is secret",
-            _ => IS_OWN,
-        };
-        if is_hidden_from_person(link, engines) {
-            let calls = vec![("to keep each choice secret", link.call(false))];
-            return Some(
-                Question::choice(about(link, doubt), calls).direct(link, Some(&form::MENTION)),
-            );
-        }
-
-        let calls = vec![(case, link.call(true)), (OTHERWISE, link.call(false))];
-        let form = match link.withheld {
-            _ if !exports_plainly(link) => None,
-            Some(Withheld::Secret) if link.entry.holds == Holds::Person => {
-                Some(&form::SECRET_TABLE)
-            }
-            Some(Withheld::Secret) => None,
-            _ => Some(&form::OWNER),
-        };
-        Some(Question::choice(about(link, doubt), calls).direct(link, form))
+        let is_hidden = is_hidden_from_person(link, engines);
+        Some(if is_hidden && link.entry.exported {
+            Question::choice(about(link, doubt), vec![(STAYS_SECRET, link.call(false))])
+        } else if is_hidden || link.people.contains(&link.table.oid) {
+            // A user's row is never somebody else's, whatever `users.inviter_id` says.
+            Question::remark(about(link, doubt))
+        } else if link.withheld == Some(Withheld::Acting) {
+            Question::of_actor(link, doubt, OfferKind::Party)
+        } else {
+            Question::of_key(link, doubt, OfferKind::Party, note)
+        })
     }
 
     /// Returns the question whether a column without a foreign key, but with a name like `user_id`,
@@ -212,76 +150,46 @@ impl Question {
         keys: &ForeignKeys,
         engines: &[&'static Engine],
     ) -> Question {
-        let text = about(&link, "looks like a person's id");
+        let doubt = "looks like a person's id";
+        if link.table.oid == people.table.oid {
+            return Question::remark(about(&link, doubt));
+        }
         // If `approved_by` has lost its foreign key, erasures may still follow it in older log
-        // entries. `stays => true` would stop that, so the owner must decide instead.
+        // entries. The owner must then decide about the new ones.
         if only_acts(&link.column.name) && !former::still_erases(&link) {
-            let question = Question {
-                text,
-                confirming_call: Some(link.call_that_keeps()),
-                ..Question::default()
-            };
-            return question.direct(&link, Some(&form::EDITOR));
+            let question = Question::of_actor(&link, doubt, OfferKind::Unmapped);
+            if question.is_remark() {
+                return question;
+            }
         }
 
-        let dismissal = (OTHERWISE, dismissal(&link.table, &link.column.name));
-        if let Some(kind) = type_column(&link.table, &link.column.name) {
-            let tests: Vec<_> = models_of(&people.table.name.relation)
-                .iter()
-                .map(|model| format!("{} = {}", quote_ident(&kind), quote_literal(model)))
-                .collect();
-            link.entry.condition = Some(tests.join(" OR "));
-        }
-        defaults::assign_people(std::slice::from_mut(&mut link), &defaults::declared(), keys);
-
-        let mut form = None;
-        let mut calls = if link.leads_to(Some(people.table.oid)) {
-            form = undeclared_id_form(&link, engines);
-            vec![(IS_OWN, link.call(true)), (ONLY_MENTIONS, link.call(false))]
-        } else {
-            vec![(
-                IS_OWN,
-                parent_call(&link.table, &link.column.name, &people.table),
-            )]
+        let declared = defaults::declared();
+        let leads_to_people = |link: &mut Link| {
+            defaults::assign_people(std::slice::from_mut(link), &declared, keys);
+            link.leads_to(Some(people.table.oid))
         };
-        calls.retain(|(case, _)| *case != IS_OWN || !is_hidden_from_person(&link, engines));
-        calls.push(dismissal);
-        Question::choice(text, calls).direct(&link, form)
-    }
-}
-
-/// Returns the statements for the hint of `status()`. Calls that confirm the current behaviour are
-/// ready to run, and all other answers are offered as commented-out alternatives.
-pub fn fixes(questions: &[Question]) -> Vec<Fix> {
-    let mut fixes = Vec::new();
-    for question in questions {
-        if let Some(call) = &question.confirming_call {
-            fixes.push(Fix::repair("to confirm the default", select(call)));
+        let is_hidden = is_hidden_from_person(&link, engines);
+        if !is_hidden && leads_to_people(&mut link) {
+            let note = match type_condition(&link, &link.people) {
+                Some(condition) => format!("where {condition}"),
+                None => "no foreign key".to_owned(),
+            };
+            return Question::of_key(&link, doubt, OfferKind::Unmapped, &note);
         }
-        let exclusion = question.copies.as_ref().map(CopiedColumns::exclusion);
-        let answers: Vec<_> = question.answers().chain(exclusion).collect();
-        if !answers.is_empty() {
-            fixes.push(Fix::Question(question.text.clone(), answers));
-        }
+
+        // `declare_rows` could not tell which of several tables of people the column references.
+        link.entry.condition = type_condition(&link, &[people.table.oid]);
+        let column = link.column.name.clone();
+        let first = if is_hidden {
+            (STAYS_SECRET, link.call(false))
+        } else if leads_to_people(&mut link) {
+            (IS_OWN, link.call(true))
+        } else {
+            (IS_OWN, parent_call(&link.table, &column, &people.table))
+        };
+        let calls = vec![first, (OTHERWISE, dismissal(&link.table, &column))];
+        Question::choice(about(&link, doubt), calls)
     }
-    fixes
-}
-
-/// Checks that declaring the link as exported needs neither `exclude` nor `condition`. The
-/// statement with which `doctor()` declares many columns at once cannot pass these arguments.
-pub(super) fn exports_plainly(link: &Link) -> bool {
-    link.entry.condition.is_none() && link.entry.columns_with(Role::Excluded).is_empty()
-}
-
-fn undeclared_id_form(link: &Link, engines: &[&'static Engine]) -> Option<&'static Form> {
-    let fits = exports_plainly(link)
-        && !is_first_in_primary_key(&link.table, &link.column.name)
-        && !is_hidden_from_person(link, engines);
-    fits.then_some(&form::UNDECLARED_ID)
-}
-
-pub(super) fn is_first_in_primary_key(table: &Table, column: &str) -> bool {
-    table.primary_key().first().is_some_and(|key| key == column)
 }
 
 pub(super) fn about(link: &Link, doubt: &str) -> String {
@@ -305,11 +213,37 @@ pub(super) fn parent_call(table: &Table, column: &str, parent: &Table) -> String
     )
 }
 
-/// Returns the call which declares that a column leads to no person: `holds => 'nobody'`. On the
-/// first primary key column, that would make the map ignore the whole table, so `'copy'` is used.
+pub(super) fn undeclare_call(link: &Link) -> String {
+    format!(
+        "undeclare_personal_data({}, {})",
+        link.table.literal(),
+        quote_literal(&link.column.name)
+    )
+}
+
+/// Returns the call which declares that a column leads to no person.
 pub(super) fn dismissal(table: &Table, column: &str) -> String {
-    let is_key = is_first_in_primary_key(table, column);
-    holds_call(table, column, if is_key { "copy" } else { "nobody" })
+    holds_call(table, column, &holds_of_dismissal(table, column).name())
+}
+
+/// Returns `Nobody`, except for the first primary key column, where that would make the map ignore
+/// the whole table.
+pub(super) fn holds_of_dismissal(table: &Table, column: &str) -> Holds {
+    match table.primary_key().first() {
+        Some(first) if first == column => Holds::Copy,
+        _ => Holds::Nobody,
+    }
+}
+
+/// Returns `owner_type = 'User'` if the link is a polymorphic key `owner_id` to the table `users`.
+pub(super) fn type_condition(link: &Link, people: &[Oid]) -> Option<String> {
+    let column = quote_ident(&type_column(&link.table, &link.column.name)?);
+    people
+        .iter()
+        .filter_map(|table| Table::of(*table))
+        .flat_map(|table| models_of(&table.name.relation))
+        .map(|model| format!("{column} = {}", quote_literal(&model)))
+        .reduce(|all, one| format!("{all} OR {one}"))
 }
 
 /// Returns the type column of a polymorphic key, such as `owner_type` for `owner_id`.

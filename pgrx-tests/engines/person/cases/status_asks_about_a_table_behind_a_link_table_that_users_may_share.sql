@@ -6,19 +6,21 @@ CREATE TABLE talks (id int PRIMARY KEY, room_id int REFERENCES rooms, body text)
 CREATE TABLE slots (id int PRIMARY KEY, talk_id int REFERENCES talks);
 CREATE TABLE speakers (id int PRIMARY KEY, talk_id int REFERENCES talks, user_id int NOT NULL REFERENCES users, created_at timestamp,
                        UNIQUE (talk_id, user_id));
+CREATE TABLE desks (id int PRIMARY KEY, room_id int REFERENCES rooms);
 CREATE TABLE visits (id int PRIMARY KEY, room_id int REFERENCES rooms, user_id int NOT NULL REFERENCES users, created_at timestamp);
 CREATE TABLE complaints (id int PRIMARY KEY, room_id int REFERENCES rooms, user_id int NOT NULL REFERENCES users, body text);
 SELECT audit_tables();
 SELECT declare_people('users');
 SELECT hint FROM test.asked \gexec
-SELECT test.equal(detail, 'no erasure reaches the recording of public.talks'), test.holds(hint ~ 'nobody.*owned', hint) FROM test.asked;
+SELECT test.equal(test.listed(), 'talks:speakers.talk_id slots:talk_id');
+SELECT test.equal(note, 'users may share it') FROM test.lines WHERE t = 'public.talks';
 BEGIN;
-SELECT test.answer('nobody');
+SELECT test.reply('talks', 'no');
 SELECT test.equal(detail, '') FROM test.asked;
 ROLLBACK;
 
-SELECT test.answer('owned');
-SELECT test.holds(detail !~ 'talks', detail) FROM test.asked;
+SELECT test.reply('talks', 'own');
+SELECT test.holds(test.listed() !~ 'talks:', test.listed());
 INSERT INTO users VALUES (1), (2);
 INSERT INTO talks VALUES (1, NULL, 'hers'), (2, NULL, 'shared');
 INSERT INTO speakers VALUES (1, 1, 1), (2, 2, 1), (3, 2, 2);

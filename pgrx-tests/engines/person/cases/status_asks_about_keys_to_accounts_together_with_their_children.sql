@@ -11,19 +11,18 @@ CREATE TABLE visits (id int PRIMARY KEY, user_id uuid REFERENCES auth.users);
 SELECT test.equal(detail, '', 'nothing is recorded') FROM test.asked;
 SELECT audit_tables('{lists,steps}');
 SELECT hint FROM test.asked \gexec
-SELECT test.equal(detail, 'public.lists.user_id refers to an account, but is not declared') FROM test.asked;
+SELECT test.equal(detail, 'public.lists.user_id refers to an account, but is not declared; public.tasks.list_id refers to an account''s row of public.lists; '
+                          'public.steps.task_id refers to an account''s row of public.tasks') FROM test.asked;
 
 BEGIN;
 SELECT declare_people('auth.users');
 SELECT test.holds(detail ~ 'lists.user_id', 'no default reaches the table of another owner') FROM test.asked;
-SELECT test.answer('nobody');
+SELECT test.reply('lists', 'no');
 SELECT test.equal(detail, '') FROM test.asked;
 ROLLBACK;
 
-SELECT test.answer('user_id');
-SELECT test.equal(detail, 'public.tasks.list_id refers to an account''s row of public.lists') FROM test.asked;
-SELECT test.answer('list_id');
-SELECT test.answer('task_id');
+SELECT declare_rows(t, c, 'own') FROM test.lines;
+SELECT test.equal(test.listed(), NULL);
 SELECT test.answer('audit_tables.*tasks');
 SELECT test.equal(detail, '') FROM test.asked;
 

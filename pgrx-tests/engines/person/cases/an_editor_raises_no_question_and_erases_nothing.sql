@@ -1,4 +1,5 @@
 -- modules: none
+\ir ../lines.sql
 SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE pages (id int PRIMARY KEY, author_id int NOT NULL REFERENCES users, updated_by_id int REFERENCES users,
@@ -11,7 +12,7 @@ INSERT INTO pages VALUES (1, 1, 2, 2, 'deleted'), (2, 1, NULL, 2, 'live');
 INSERT INTO sections VALUES (1, 2, 'section');
 
 SELECT hint FROM status() WHERE check_name = 'personal_data' \gexec
-SELECT test.equal(min(detail), 'public.pages.author_id names one of several parties') FROM status() WHERE check_name = 'personal_data';
+SELECT test.equal(test.listed(), 'pages:author_id sections:page_id');
 DELETE FROM pages WHERE id = 1;
 DELETE FROM users WHERE id = 2;
 SELECT test.equal(string_agg(new_data ->> 'body', ' ' ORDER BY id), 'deleted live section') FROM audit_log;
