@@ -198,6 +198,7 @@ pub fn upgrade() {
     let mut budget = LockBudget::of_caller();
     let is_before_0_5_0 = compat::is_before_0_5_0();
     let had_wider_defaults = !state::has_table("former_link");
+    let had_optional_children = !is_before_0_5_0 && !state::has_table("waiting_erasure");
 
     as_state_owner(state::create);
     let mut upgrades = as_state_owner(|| {
@@ -224,6 +225,9 @@ pub fn upgrade() {
         }
         if had_wider_defaults {
             engines::person::compat::warn_of_narrower_defaults();
+        }
+        if had_optional_children {
+            engines::person::compat::warn_of_lost_children();
         }
         lost_rules::store_missing_rules(&engines::all());
     });
