@@ -9,7 +9,8 @@ notice reports such rows, and `declare_rows` overrides these defaults. `doctor()
 need your decision.
 
 When the deletion of a person commits, the values of their rows are erased from the audit logs. This applies to tables
-that are audited as erasable, and to those that were until you skipped or stopped them.
+that are audited as erasable, and to those that were until you skipped or stopped them. The log option `erase_after`
+delays the erasure.
 
 Arguments:
 - table: A table of the caller, with a primary key of one column of type uuid, integer or text.

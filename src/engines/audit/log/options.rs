@@ -1,23 +1,24 @@
 //! The options of an audit log, which `set_option()` stores in a trigger.
 //!
 //! `keep` is the retention period, after which entries are pruned. `hold` is a legal hold, which
-//! stops pruning, and `on_hold` decides whether it also defers erasures. Changes of `keep` and
-//! `hold` are additionally written as notes: tamper-evident metadata in the log's hash chain
-//! `~notes`.
+//! stops pruning, and `on_hold` decides whether it also defers erasures. `erase_after` delays the
+//! erasure of deleted people. Changes of `keep` and `hold` are additionally written as notes:
+//! tamper-evident metadata in the log's hash chain `~notes`.
 
 use super::note::{self, NoteEvent, Terms};
 use super::proof::pruned_ranges::PruningHistory;
+use super::removal::waiting;
 use super::sealing::{lane, seal};
 use super::setup::auditor;
 use super::{LANES, Log};
 use crate::attachment::module_script;
 use crate::attachment::options::{self, OptionDefinition};
 use crate::engines::audit::exposure::accepted;
-use crate::error;
 use crate::pg::context::with_settings;
 use crate::pg::library;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, run_and_roll_back};
+use crate::{error, state};
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
 use std::cmp::Ordering;
@@ -34,6 +35,36 @@ pub const ON_HOLD: OptionDefinition = OptionDefinition {
     parse: |text| Some(text.trim().to_lowercase()).filter(|word| word == "erase" || word == "wait"),
     changed: |_, _| (),
 };
+
+const ERASE_AFTER: OptionDefinition = OptionDefinition {
+    name: "erase_after",
+    accepts: "a positive interval with its unit, at most 28 days, such as 7 days",
+    default: None,
+    description: "Delays the erasure of people who are deleted from a table of declare_people, so that the deletion can be reverted.",
+    applies: is_log,
+    parse: |text| {
+        parse_interval(text)
+            .filter(|delay| microseconds(delay).is_some_and(|all| all <= LONGEST_DELAY))
+    },
+    changed: |table, _| {
+        if erasure_delay(table).is_some() && !state::has_table(waiting::TABLE) {
+            error::raise(error::person::delay_before_update());
+        }
+    },
+};
+
+/// 28 days in microseconds, which leaves time to erase a person within the month of the GDPR.
+const LONGEST_DELAY: i64 = 28 * 86_400 * 1_000_000;
+
+/// Returns the log's option `erase_after` in microseconds.
+pub fn erasure_delay(log: Oid) -> Option<i64> {
+    microseconds(&options::stored(log, "erase_after")?)
+}
+
+fn microseconds(interval: &str) -> Option<i64> {
+    let sql = "SELECT (extract(epoch FROM $1::interval) * 1e6)::int8";
+    query::value(sql, &[interval.into()])
+}
 
 pub const COMPACT_SEALS: OptionDefinition = OptionDefinition {
     name: super::COMPACT_SEALS,
@@ -63,7 +94,7 @@ pub fn refusal_of_compact_seals() -> Option<ErrorReport> {
         .then(|| error::audit::compact_seals_with_old_sessions(&sessions.join(", ")))
 }
 
-pub const OPTIONS: [OptionDefinition; 7] = [
+pub const OPTIONS: [OptionDefinition; 8] = [
     OptionDefinition {
         name: LANES,
         accepts: "a whole number from 1 to 64",
@@ -87,7 +118,7 @@ pub const OPTIONS: [OptionDefinition; 7] = [
         default: None,
         description: "The log's retention period. maintain() prunes older entries.",
         applies: is_log,
-        parse: parse_keep,
+        parse: parse_interval,
         changed: change_terms,
     },
     OptionDefinition {
@@ -111,19 +142,21 @@ pub const OPTIONS: [OptionDefinition; 7] = [
     },
     accepted::OPTION,
     COMPACT_SEALS,
+    ERASE_AFTER,
 ];
 
 fn is_log(table: Oid) -> bool {
     Log::look_up(table).is_ok()
 }
 
-/// Normalizes the value $1 of `keep`, or returns no row if it is not allowed. PostgreSQL reads `5`
-/// as seconds and `6m` as minutes, which would prune nearly the whole log, so both are rejected.
+/// Normalizes the value $1 of `keep` or `erase_after`, or returns no row if it is not allowed.
+/// PostgreSQL reads `5` as seconds and `6m` as minutes, which as `keep` would prune nearly the whole
+/// log, so both are rejected.
 const INTERVAL: &str = "
 SELECT keep::text FROM CAST($1 AS interval) AS keep
 WHERE keep > interval '0' AND keep <= interval '1000 years' AND now() - keep < now() AND $1 !~* '^[ @+]*[0-9.]+ *m? *$'";
 
-fn parse_keep(text: &str) -> Option<String> {
+fn parse_interval(text: &str) -> Option<String> {
     let read = || query::value::<String>(INTERVAL, &[text.into()]);
     attempt(|| with_settings(&[(c"IntervalStyle", "postgres")], read)).ok()?
 }
@@ -166,9 +199,8 @@ pub fn replace_lost_on_hold(log: &Log) {
 /// values.
 pub fn seal_terms(log: &Log) {
     let keep = options::stored(log.table, KEEP);
-    let microseconds = "SELECT (extract(epoch FROM $1::interval) * 1e6)::int8";
     let terms = Terms {
-        keep_microseconds: query::value(microseconds, &[keep.as_deref().into()]),
+        keep_microseconds: keep.as_deref().and_then(microseconds),
         keep,
         hold: options::stored(log.table, HOLD),
     };

@@ -10,6 +10,7 @@ use crate::engines::audit::access;
 use crate::engines::audit::history::reader::HistoryReader;
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::note::{self, TableIdentity};
+use crate::engines::audit::log::options;
 use crate::engines::audit::log::personal::ValueFormat;
 use crate::engines::audit::log::removal::postponed;
 use crate::engines::audit::reading::layout::{EntryLayout, of_log};
@@ -179,6 +180,11 @@ impl LoggedTable {
     /// `on_hold = wait`.
     pub fn defers_erasure(&self) -> bool {
         postponed::defers_erasures(&self.layout.log)
+    }
+
+    /// Returns the log's option `erase_after` in microseconds.
+    pub fn erasure_delay(&self) -> Option<i64> {
+        options::erasure_delay(self.layout.log.table)
     }
 
     /// Checks whether an erasure should process this log. Warns and returns false if the table no

@@ -20,7 +20,7 @@ pub mod repetition;
 pub mod search;
 pub mod stopped;
 
-pub use super::log::removal::postponed;
+pub use super::log::removal::{postponed, waiting};
 pub use super::reading::entry::LogEntry;
 pub use super::reading::layout::{NEW, OLD};
 pub use super::source::Source;

@@ -3,7 +3,8 @@
 //! The DELETE trigger queues the person, and reads the keys of their parent rows while these still
 //! exist, such as the ids of the orders that `items` reference. The erasure runs just before the
 //! commit, when every cascade has written its log entries. It finds rows in the log, so it also
-//! covers those that were deleted earlier, as by an ORM that deletes the children first.
+//! covers those that were deleted earlier, as by an ORM that deletes the children first. If a
+//! log has the option `erase_after`, the commit only stores the person for `maintain()`.
 //!
 //! A *link* is a column of the personal data map that references a person, directly
 //! (`orders.user_id`) or through parent rows (`items.order_id`).
@@ -14,11 +15,12 @@ use super::job::{self, Job};
 use super::pending::{self, PendingKind};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::engines::audit::log_copies::waiting;
 use crate::engines::person::map::case::ErasureScope;
-use crate::engines::person::map::defaults;
 use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, Person, Visit};
+use crate::engines::person::map::{self, defaults};
 use crate::error::person as errors;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::context::{SAFE_SEARCH_PATH, message_start, with_settings};
@@ -201,6 +203,19 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
     let links = job::links(source.people);
     let mut job = Job::new(&links, people, Reason::Deletion);
 
+    if let Some(delay) = delay_of(source, &job) {
+        let table = source.key.table;
+        let mut ids = Vec::new();
+        for one in deleted.extract_if(.., |one| may_wait(one)) {
+            pending::write(table, &one.id, one.values, PendingKind::Waiting);
+            ids.push(one.id);
+        }
+        waiting::add(table, ids, delay);
+        if deleted.is_empty() {
+            return;
+        }
+    }
+
     // If a legal hold defers the erasure, only store the people. `maintain()` erases them
     // afterwards.
     if let Some(log) = job.find_log(LoggedTable::defers_erasure) {
@@ -227,4 +242,24 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
         pending::write(source.key.table, &one.id, one.values, PendingKind::Deleted);
     }
     pending::add(source.key.table, person.ids, added);
+}
+
+/// Returns the time in microseconds by which the option `erase_after` delays the erasure. That of
+/// an account in `auth.users` is never delayed, because its other triggers erase at once.
+fn delay_of(source: &DeletedFrom, job: &Job) -> Option<i64> {
+    let delay = job.delay()?;
+    let is_account = map::accounts().is_some_and(|table| table.oid == source.key.table);
+    let can_wait = source.people.is_some() && crate::state::has_table(waiting::TABLE);
+    (can_wait && !is_account).then_some(delay)
+}
+
+/// Returns false if a retention policy has deleted the person, or `erase_person` was called for
+/// them. A call that found no row in an earlier transaction was about a previous holder of the id.
+fn may_wait(deleted: &Deleted) -> bool {
+    let stored = pending::read(Some((deleted.source.key.table, &deleted.id)));
+    let is_requested = stored.iter().any(|erasure| {
+        let is_recent = erasure.erased_at.into_inner() == transaction::start();
+        erasure.row_stays || is_recent && erasure.since.is_finite()
+    });
+    !deleted.is_early && !is_requested
 }

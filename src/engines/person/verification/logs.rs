@@ -157,8 +157,8 @@ impl LogSearch<'_> {
     }
 
     fn warn_of_deleted_together(&self, audited: &[(RelationName, LoggedTable)]) {
-        // `since` is `-infinity` while a legal hold defers the erasure. All values are then
-        // retained on purpose, so do not warn about them.
+        // `since` is `-infinity` while a legal hold or `erase_after` defers the erasure. All values
+        // are then retained on purpose, so do not warn about them.
         if let Some(erasure) = &self.erasure
             && !erasure.since.is_finite()
         {
