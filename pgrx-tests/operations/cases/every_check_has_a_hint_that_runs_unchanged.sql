@@ -1,6 +1,6 @@
 -- modules: none
 SET search_path = public, community_core;
-\set always_ok {audit_coverage,migration_end,migration_start,personal_data_left_out}
+\set always_ok {audit_coverage,erasure_waiting,migration_end,migration_start,personal_data_left_out}
 CREATE TABLE test.found AS SELECT * FROM status() LIMIT 0;
 CREATE TABLE test.provoked (check_name text);
 CREATE VIEW test.remaining AS
@@ -28,6 +28,8 @@ CREATE TABLE drafts (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users O
 CREATE TABLE letters (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users ON DELETE CASCADE);
 SELECT audit_changes(name, erasable => true) FROM unnest('{users,notes,letters}'::regclass[]) AS name;
 SELECT audit_changes('drafts'), protect_columns('notes', maintained => '{score}') FROM declare_people('users') LIMIT 1;
+SELECT declare_rows('pins', 'note_id', 'no');
+ALTER TABLE pins ADD updated_by int REFERENCES users;
 INSERT INTO users VALUES (1);
 INSERT INTO notes VALUES (1, 1, 0, now());
 SELECT create_retention_policy('notes', 'made_at', '30 days', 'delete');
@@ -97,6 +99,9 @@ ALTER TABLE users ADD name text;
 INSERT INTO users VALUES (9, 'Ada');
 SELECT erase_person('users', '9');
 UPDATE users SET name = NULL WHERE id = 9;
+SELECT set_option('audit_log', 'erase_after', '7 days');
+INSERT INTO users VALUES (8);
+DELETE FROM users WHERE id = 8;
 SET session_replication_role = replica;
 INSERT INTO picks VALUES (1, 2, true), (2, 1, true);
 DELETE FROM users WHERE id = 3;
