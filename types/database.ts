@@ -545,7 +545,7 @@ export namespace founders {
      */
     parent_community_id: string | null;
     /**
-     * The tier a member needs: 0 Free, 1 Pro, 2 Studio.
+     * The tier a member needs: 0 Free, 1 Pro, 2 Studio. The module does not enforce it.
      */
     tier_required: Generated<number>;
   }
