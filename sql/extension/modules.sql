@@ -180,3 +180,6 @@ ALTER EVENT TRIGGER community_core_after_create ENABLE ALWAYS;
 
 COMMENT ON FUNCTION after_create() IS
 'Event trigger function. In a restore, revokes default privileges on a new object of a feature or a module. Errors: None.';
+
+COMMENT ON FUNCTION state_tables(text[]) IS
+'Internal. Lists the tables of community_state, with the SQL that copies and deletes the rows of a tenant with these schemas. For scripts/move-tenant.';

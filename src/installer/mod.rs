@@ -395,6 +395,7 @@ extension_sql_file!(
     "../../sql/extension/modules.sql",
     name = "module_comments",
     requires = [
+        state_tables,
         restore::after_create,
         install_module,
         plan_module,

@@ -1,7 +1,7 @@
-//! Creates the tables of schema `community_state`, and decides who owns them. The installer, the
-//! features and `maintain()` fill them. [`module_tables`] looks up the tables of modules,
-//! [`module_run`] records installations and upgrades, [`settings`] remembers the superuser
-//! settings, and [`restore`] detects an unfinished restore.
+//! Creates the tables of schema `community_state`, and decides who owns them. [`tables`] lists
+//! them. The installer, the features and `maintain()` fill them. [`module_tables`] looks up the
+//! tables of modules, [`module_run`] records installations and upgrades, [`settings`] remembers the
+//! superuser settings, and [`restore`] detects an unfinished restore.
 //!
 //! The schema belongs to the role that owned the database when it was created. A copy of a template
 //! can have another owner. Until a module is installed, the schema is *open*: any owner of the
@@ -17,6 +17,7 @@ pub mod module_run;
 pub mod module_tables;
 pub mod restore;
 pub mod settings;
+pub mod tables;
 
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, alter};
@@ -31,21 +32,6 @@ SELECT n.oid || ARRAY(
            SELECT c.oid FROM pg_depend d JOIN pg_class c ON (d.classid, d.objid) = ('pg_class'::regclass, c.oid)
            WHERE (d.refclassid, d.refobjid) = ('pg_namespace'::regclass, n.oid) AND c.relkind = 'r' AND c.relowner = n.nspowner)
 FROM pg_namespace n WHERE n.nspname = 'community_state' AND pg_get_userbyid(n.nspowner) <> current_user";
-
-/// The tables that later releases added to those of `registry.sql`, with their definitions.
-/// `maintenance_progress` is created separately, by `create_progress`.
-const ADDED_TABLES: &[(&str, &str)] = &[
-    ("catch_up", include_str!("catch_up.sql")),
-    ("erasure", include_str!("erasure.sql")),
-    ("module_run", include_str!("module_run.sql")),
-    ("former_link", include_str!("former_link.sql")),
-    ("postponed_erasure", include_str!("postponed_erasure.sql")),
-    ("leftover_entry", include_str!("leftover_entry.sql")),
-    ("daily_check", include_str!("daily_check.sql")),
-    ("rule", include_str!("rule.sql")),
-    ("setting", include_str!("setting.sql")),
-    ("waiting_erasure", include_str!("waiting_erasure.sql")),
-];
 
 /// Checks whether `community_state` has the table. One that a newer release added is missing before
 /// ALTER EXTENSION UPDATE, and in a restored dump of an older release.
@@ -68,8 +54,10 @@ pub fn create() {
     } else {
         compat::migrate_registry();
     }
-    for (name, definition) in ADDED_TABLES {
-        if !has_table(name) {
+    for table in tables::ALL {
+        if let Some(definition) = table.definition
+            && !has_table(table.name)
+        {
             query::execute_ddl(definition);
         }
     }

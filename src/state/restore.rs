@@ -2,6 +2,7 @@
 //! table of `community_state` (a state table) would collide with the dump's row, and the restore
 //! would stop before it creates the application's constraints.
 
+use super::tables;
 use crate::error::{self, batch as errors};
 use crate::pg::catalog::{self, constraints};
 use crate::pg::query;
@@ -16,26 +17,9 @@ WHERE d.datname = current_database() AND a.application_name = 'pg_restore'
 
 const PAUSE: &str = "SELECT true FROM pg_sleep(0.05), pg_stat_clear_snapshot()";
 
-/// Each state table with the columns of its primary key.
-const PRIMARY_KEYS: &[(&str, &str)] = &[
-    ("catch_up", "schema, ordinal"),
-    ("erasure", "people, id"),
-    ("waiting_erasure", "people, id, deleted_at"),
-    ("module_run", "schema, kind, started_at"),
-    ("former_link", "id"),
-    ("postponed_erasure", "log, subject"),
-    ("leftover_entry", "log, entry"),
-    ("daily_check", "name, object"),
-    ("rule", "id"),
-    ("setting", "name, origin"),
-    ("module", "schema"),
-    ("module_object", "schema, origin, ordinal"),
-    ("maintenance", "task"),
-    ("maintenance_progress", "task"),
-];
-
 fn missing_keys() -> impl Iterator<Item = (&'static str, &'static str)> {
-    PRIMARY_KEYS.iter().copied().filter(|(name, _)| {
+    let keys = tables::ALL.iter().map(|table| (table.name, table.key));
+    keys.filter(|(name, _)| {
         let table = catalog::find("community_state", name);
         table.is_some_and(|table| constraints::key_columns(table).is_empty())
     })
