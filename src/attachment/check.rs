@@ -15,8 +15,9 @@ use super::store::Attachment;
 use super::table::Table;
 use super::trigger;
 use crate::error;
-use crate::pg::catalog::lookup;
-use pgrx::pg_sys::Oid;
+use crate::pg::catalog::citus;
+use crate::pg::catalog::lookup::{self, RelationName};
+use pgrx::pg_sys::{Oid, panic::ErrorReport};
 
 /// Raises the first error that keeps `spec` from working on the table, and warns of lesser
 /// problems.
@@ -46,6 +47,19 @@ pub fn require_that(table: Oid, find: impl FnOnce(&mut ProblemCollector)) {
     for cause in warnings {
         pgrx::warning!("{cause}");
     }
+}
+
+/// Raises 0A000 if Citus manages one of the relations, or a table that one of them reads as a view.
+/// [`require_valid`] includes this test, so a create call needs it only for what it reads earlier.
+pub fn refuse_citus(relations: &[Oid]) {
+    if let Some(refusal) = citus_refusal(relations) {
+        error::raise(refusal);
+    }
+}
+
+fn citus_refusal(relations: &[Oid]) -> Option<ErrorReport> {
+    let table = RelationName::of(citus::first_managed(relations)?)?;
+    Some(error::attachment::managed_by_citus(&table.to_string()))
 }
 
 /// Checks whether all tables, columns and expressions in `spec` resolve.
@@ -119,6 +133,13 @@ fn collect_problems(
     let mut names = NameResolver::following(check.table, check.table, history);
     names.is_creating = is_creating;
     spec.boxed().resolve_names(&mut names);
+
+    // `create_reference_table('plans')` renames `members`, which references it, to a shard such as
+    // `members_102009`. That RENAME fires the event triggers, so this also rejects its commit.
+    let used = [&[check.table.oid], &names.uses.relations[..]].concat();
+    if let Some(refusal) = citus_refusal(&used) {
+        return check.refuse(refusal);
+    }
     if !names.errors.is_empty() {
         for error in names.errors {
             check.refuse(error);

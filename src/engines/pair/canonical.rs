@@ -24,6 +24,7 @@ use pgrx::prelude::*;
 
 pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
     catalog::require_own_table(table);
+    check::refuse_citus(&[table]);
     lock_for_create(&Table::existing(table), pair);
     check::require_valid(table, pair);
 

@@ -7,6 +7,7 @@
 
 pub mod alter;
 mod called_functions;
+pub mod citus;
 pub mod column_value;
 pub mod columns;
 pub mod constraints;

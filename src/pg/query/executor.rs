@@ -178,7 +178,14 @@ fn processed_rows(status: i32) -> usize {
 }
 
 /// Lists the arguments as the executor reads them, in the current memory context.
+///
+/// No arguments give NULL, as in PostgreSQL's own SPI. Citus would crash on an empty list, because
+/// it reads the result of `copyParamList`, which is NULL for such a list.
 pub fn parameter_list(arguments: &[DatumWithOid]) -> pg_sys::ParamListInfo {
+    if arguments.is_empty() {
+        return std::ptr::null_mut();
+    }
+
     // SAFETY: the list has room for each argument.
     unsafe {
         let params = pg_sys::makeParamList(arguments.len() as i32);

@@ -4,7 +4,7 @@ use crate::attachment::feature::Engine;
 use crate::attachment::table::Table;
 use crate::attachment::{secrets, store};
 use crate::engines::audit::spec::AuditLog;
-use crate::pg::catalog::{columns, lookup};
+use crate::pg::catalog::{citus, columns, lookup};
 use crate::pg::query::{self, Snapshot};
 use crate::state::module_tables;
 
@@ -43,6 +43,7 @@ const IS_OF_EXTENSION: &str =
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum SkipReason {
+    Citus,
     Extension,
     Module,
     Engine,
@@ -69,7 +70,9 @@ impl SkipReason {
             .collect();
         let mut shapes = engines.iter().flat_map(|engine| engine.creates);
 
-        let reason = if lookup::is_partition(table.oid) {
+        let reason = if citus::first_managed(&[table.oid]).is_some() {
+            SkipReason::Citus
+        } else if lookup::is_partition(table.oid) {
             SkipReason::Partition
         } else if Snapshot::Latest.run(|| query::is_true(IS_OF_EXTENSION, &[table.oid.into()]))
             || table.name.schema == "community_state"
@@ -105,6 +108,7 @@ impl SkipReason {
 
     pub fn note(self) -> &'static str {
         match self {
+            SkipReason::Citus => "is managed by Citus, which is not supported",
             SkipReason::Extension => "belongs to an extension",
             SkipReason::Module => "belongs to a module",
             SkipReason::Engine => "belongs to an engine",

@@ -10,6 +10,7 @@
 
 use super::key_sequence;
 use super::protection;
+use crate::attachment::check::refuse_citus;
 use crate::attachment::locks::SetupLocks;
 use crate::engines::audit::log::note::{self, NoteEvent};
 use crate::engines::audit::log::proof::fault::FaultKind;
@@ -36,6 +37,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<String>>) {
     catalog::require_own_table(table);
+    refuse_citus(&[table]);
     let mut locks = SetupLocks::default()
         .block_writers([table])
         .block_everybody(side_tables_of(table));
