@@ -46,8 +46,8 @@ Unless you list them in `tables`, the call skips internal tables and the tables 
 and other owners. It also skips partitions, inheritance children, unlogged tables, tables without a primary key, and tables
 that appear to store secrets. The last applies if the primary key's name suggests a secret, or if the table's name ends in
 session, token, credential, authenticator or confirmation, or a plural of these. If you list a table without a primary
-key, it is audited, but its entries are not erasable. A listed table that appears to store secrets is audited too, and its
-note says so.
+key, it is audited, but its entries are not erasable. A table that Citus manages is skipped even if you list it. A listed
+table that appears to store secrets is audited too, and its note says so.
 
 Repeat the call after each migration. It audits new tables, and excludes new rollups and secrets. A table that is already
 audited keeps its log and all other settings, including any columns that you included with `audit_changes`. If nothing has
@@ -122,6 +122,17 @@ LANGUAGE c
 AS 'MODULE_PATHNAME', 'revert_changes_wrapper';
 REVOKE EXECUTE ON FUNCTION signup_field, signup_name_field, signup_name, signup_picture FROM PUBLIC, anon;
 GRANT EXECUTE ON FUNCTION signup_field, signup_name_field, signup_name, signup_picture TO pg_database_owner, authenticated, service_role;
+CREATE OR REPLACE FUNCTION "state_tables"(
+	"schemas" text[]
+) RETURNS TABLE (
+	"table_name" TEXT,
+	"copied" TEXT,
+	"export" TEXT,
+	"removal" TEXT
+)
+STABLE PARALLEL SAFE
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'state_tables_wrapper';
 CREATE UNLOGGED TABLE IF NOT EXISTS @extschema@.deferred_work (relation oid, key bigint, PRIMARY KEY (relation, key));
 DO $$
 DECLARE
@@ -619,6 +630,8 @@ Example:
 SELECT community_core.redact('Ask Jo or Joe', '{Jo}');
 $$;
 ALTER EVENT TRIGGER community_core_after_create ENABLE ALWAYS;
+COMMENT ON FUNCTION state_tables(text[]) IS
+'Internal. Lists the tables of community_state, with the SQL that copies and deletes the rows of a tenant with these schemas. For scripts/move-tenant.';
 DO $$
 DECLARE
     -- Granted to anon, authenticated and service_role.

@@ -11,8 +11,8 @@ Unless you list them in `tables`, the call skips internal tables and the tables 
 and other owners. It also skips partitions, inheritance children, unlogged tables, tables without a primary key, and tables
 that appear to store secrets. The last applies if the primary key's name suggests a secret, or if the table's name ends in
 session, token, credential, authenticator or confirmation, or a plural of these. If you list a table without a primary
-key, it is audited, but its entries are not erasable. A table that Citus manages is skipped even if you list it. A listed table that appears to store secrets is audited too, and its
-note says so.
+key, it is audited, but its entries are not erasable. A table that Citus manages is skipped even if you list it. A listed
+table that appears to store secrets is audited too, and its note says so.
 
 Repeat the call after each migration. It audits new tables, and excludes new rollups and secrets. A table that is already
 audited keeps its log and all other settings, including any columns that you included with `audit_changes`. If nothing has
