@@ -12,7 +12,6 @@ use crate::engines::audit::undo::planning::target::UndoTarget;
 use crate::engines::audit::undo::planning::write::{UndoWrite, by_table};
 use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use crate::engines::audit::undo::writing::writer::UndoWriter;
-use pgrx::pg_sys;
 use std::collections::HashSet;
 
 enum RowState {
@@ -155,16 +154,9 @@ fn state_of_reinserted(writer: &UndoWriter, write: &UndoWrite, live: PackedRow) 
 /// Returns the columns in which `live` differs from `wanted`, except those that a revert does not
 /// restore exactly.
 fn differences(target: &UndoTarget, wanted: &PackedRow, live: &PackedRow) -> Vec<String> {
-    let is_exact = |name: &str| {
-        let column = &target.columns[name];
-        !column.is_computed()
-            && !column.is_excluded
-            && !column.is_bookkeeping_by_name()
-            && column.base_type != pg_sys::TSVECTOROID
-    };
     wanted
         .iter()
-        .filter(|(name, value)| live.get(name) != Some(value) && is_exact(name))
+        .filter(|(name, value)| live.get(name) != Some(value) && target.is_restored_exactly(name))
         .map(|(name, _)| name.to_owned())
         .collect()
 }

@@ -8,7 +8,8 @@
 //! 3. [`later_values`] decides each value of an UPDATE, and [`json_keys`] each key of a `jsonb`
 //!    object. [`checks`] predicts the violations of CHECK and NOT NULL constraints.
 //! 4. [`target_rule`] leaves a transaction whole if its main change cannot be reverted.
-//! 5. [`lines`] builds the result.
+//! 5. [`repeated_changes`] finds the later changes that comparing values cannot reveal.
+//! 6. [`lines`] builds the result.
 //!
 //! The writes run before the confirmations are checked, because only they show which are needed. A
 //! refusal rolls them back, and so does a dry run, which therefore returns the real call's result.
@@ -19,6 +20,7 @@ mod json_keys;
 pub mod later_values;
 pub mod lines;
 pub mod overview;
+pub mod repeated_changes;
 pub mod target_rule;
 
 use super::arguments::UndoRequest;
