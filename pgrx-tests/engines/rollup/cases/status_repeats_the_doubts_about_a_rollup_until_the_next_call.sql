@@ -76,3 +76,11 @@ RESET ROLE;
 REASSIGN OWNED BY :owner TO CURRENT_USER;
 DROP OWNED BY :owner;
 DROP ROLE :owner;
+
+-- A copy without parent_key would compare posts.id with the link's own id.
+CREATE TABLE threads (id int PRIMARY KEY, is_live boolean);
+CREATE TABLE taggings (id int PRIMARY KEY, thread_id int REFERENCES threads, is_live boolean);
+SELECT create_rollup('taggings', 'is_live', 'max(is_live)', 'threads', '{id}');
+SELECT test.equal(count(*), 1, 'doubts about the copy') FROM doubts WHERE object ~ 'taggings';
+SELECT drop_rollup('taggings', 'is_live'), create_rollup('taggings', 'is_live', 'max(is_live)', 'threads', '{id}', '{thread_id}');
+SELECT test.equal(count(*), 0, 'doubts about the corrected copy') FROM doubts WHERE object ~ 'taggings';
