@@ -145,7 +145,7 @@ fn the_pages_of_spaces_link_to_its_workflows() {
     let folder = Path::new(env!("CHECKOUT")).join("examples/spaces");
     for script in std::fs::read_dir(folder).expect("the folder") {
         let name = script.expect("an entry").file_name();
-        let link = format!("](../examples/spaces/{})", name.display());
+        let link = format!("](../../examples/spaces/{})", name.display());
         assert!(shown.contains(&link), "{link}");
     }
 }

@@ -154,10 +154,13 @@ fn describe_losses() -> Vec<(Table, String)> {
         let view = &rule.key.partner;
         for ViewLoss { table, replaced } in losses(&rule) {
             let problem = match replaced {
-                Some(name) => format!("still reads the former {}", name.title(&table)),
-                None => "is missing".to_owned(),
+                Some(name) => format!(
+                    "still reads the former {} and publishes its data, so drop the view or repeat its create call",
+                    name.title(&table)
+                ),
+                None => "is missing, so repeat its create call".to_owned(),
             };
-            let sentence = format!("the bracket view {view} {problem}, so repeat its create call");
+            let sentence = format!("the bracket view {view} {problem}");
             described.push((table, sentence));
         }
     }
