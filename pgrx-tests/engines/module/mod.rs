@@ -78,7 +78,9 @@ mod tests {
                         'is_anonymous_guest',
                         -- These act with the caller's rights on log and table.
                         'audit_history', 'audit_feed', 'audit_row_at', 'audit_table_at', 'verify_recording', 'undo_transaction', 'restore_row',
-                        'undo_changes')))",
+                        'undo_changes', 'revert_changes',
+                        -- Search functions of the application call these, and they read no table.
+                        'search_query', 'search_excerpt')))",
         );
         assert_eq!(silent, Ok(None));
     }
