@@ -4,7 +4,7 @@
 \ir ../../support/rows_in_every_table.sql
 
 -- The generated rows have bypassed the triggers. Derive what an INSERT would have: directory
--- entries, entitlements, moved secrets and provider keys. Also let the LinkUps have taken place.
+-- entries, entitlements, moved secrets, provider keys and months. Also let the LinkUps have taken place.
 UPDATE founders.community_profiles SET bio = bio;
 UPDATE forum.community_resources SET file_url = file_url;
 UPDATE linkup.subscriptions SET state = state;
@@ -17,6 +17,7 @@ UPDATE spaces.donations SET first_sent_at = first_sent_at;
 UPDATE spaces.payout_jobs SET first_sent_at = first_sent_at;
 UPDATE spaces.pledges SET status = status;
 UPDATE spaces.event_tickets SET event_id = event_id;
+UPDATE tenancy.ai_usage_log SET date = date;
 SET session_replication_role = replica;
 UPDATE linkup.linkups SET state = 'completed', event_time = now() - interval '1 day';
 INSERT INTO linkup.linkup_participants (linkup_id, user_id, role)
