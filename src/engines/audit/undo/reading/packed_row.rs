@@ -2,6 +2,7 @@
 //! in memory. Contains no calls to PostgreSQL.
 
 use crate::engines::audit::reading::image::{self, Image};
+use crate::engines::audit::reading::key;
 
 /// Column names with their values as JSON text, sorted by name. The same data takes about five
 /// times as much memory in an [`Image`], which is a map of strings.
@@ -76,6 +77,12 @@ impl PackedRow {
 
     pub fn has(&self, name: &str) -> bool {
         self.get(name).is_some()
+    }
+
+    /// Returns the values of `columns` as the log spells a key, or `None` if one is missing.
+    pub fn key_text(&self, columns: &[String]) -> Option<String> {
+        let values: Option<Vec<_>> = columns.iter().map(|name| self.get(name)).collect();
+        values.map(|values| key::text_of(&values))
     }
 
     pub fn is_empty(&self) -> bool {

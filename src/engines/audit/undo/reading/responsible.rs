@@ -5,10 +5,9 @@
 //! runs as the log's owner, but the caller gets only what they may select from the log.
 
 use super::activity::{ChangeSource, LogActivity};
-use super::entries::UndoEntry;
+use super::entries::{EntryPosition, UndoEntry};
 use super::log_tables;
 use super::packed_row::PackedRow;
-use crate::engines::audit::reading::key;
 use crate::engines::audit::reading::layout::EntryLayout;
 use crate::engines::audit::undo::planning::stay::{Stay, StayCause, address_of};
 use crate::pg::catalog::constraints;
@@ -28,15 +27,6 @@ pub struct ResponsibleEntry {
     pub id: String,
     pub actor: Option<String>,
     pub context: Option<String>,
-}
-
-/// Sorts entries by time. The length of the id puts entry 9 before entry 10 if their times are
-/// equal, as in a log that stores only the start of each transaction.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct EntryPosition {
-    moment: Option<i64>,
-    id_length: usize,
-    id: String,
 }
 
 /// A cause, with the [`address_of`] the list that contains it.
@@ -100,10 +90,7 @@ impl ResponsibleEntries {
         if !is_primary {
             key_columns = identifying.iter().map(|name| name.to_string()).collect();
         }
-        let key_of = |row: &PackedRow| {
-            let values: Option<Vec<_>> = key_columns.iter().map(|name| row.get(name)).collect();
-            values.map(|values| key::text_of(&values))
-        };
+        let key_of = |row: &PackedRow| row.key_text(&key_columns);
 
         let mut by_key = HashMap::<String, Vec<ListedCause>>::new();
         let mut columns = BTreeSet::new();
@@ -134,11 +121,7 @@ impl ResponsibleEntries {
     }
 
     fn add(&mut self, list: usize, entry: &UndoEntry) {
-        let position = EntryPosition {
-            moment: entry.moment,
-            id_length: entry.id.len(),
-            id: entry.id.clone(),
-        };
+        let position = EntryPosition::of(entry);
         if self.latest.get(&list) < Some(&position) {
             self.latest.insert(list, position);
         }

@@ -131,11 +131,7 @@ fn state_of_reinserted(writer: &UndoWriter, write: &UndoWrite, live: PackedRow) 
     }
 
     let is_nulled = |name: &String| {
-        let mut keys = writer.keys.iter();
-        live.get(name) == Some("null")
-            && keys.any(|key| {
-                key.child_target == Some(write.table) && key.nulled_columns.contains(name)
-            })
+        live.get(name) == Some("null") && writer.is_nulled_with_parent(write.table, name)
     };
     if !different.iter().all(is_nulled) {
         return RowState::NotReverted;

@@ -5,14 +5,13 @@
 //! same goes for a restored user who has since closed her account. A row's *original* is its state
 //! before the request, and a *write* is the statement that reverts one row.
 
-use crate::engines::audit::reading::key;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::undo::checking::staying::StayingRows;
 use crate::engines::audit::undo::planning::stay::{Stay, StayCause, StayReason};
 use crate::engines::audit::undo::planning::target::UndoRowId;
 use crate::engines::audit::undo::planning::write::{UndoWrite, by_table};
 use crate::engines::audit::undo::reading::activity::{ChangeSource, LogActivity};
-use crate::engines::audit::undo::reading::entries::{LoggedTransaction, UndoEntry};
+use crate::engines::audit::undo::reading::entries::{EntryPosition, LoggedTransaction, UndoEntry};
 use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use crate::engines::audit::undo::writing::writer::UndoWriter;
 use pgrx::pg_sys::Oid;
@@ -44,16 +43,12 @@ impl WrittenRows {
             if target.key.is_empty() {
                 continue;
             }
-            let is_nulled = |name: &String| {
-                let mut keys = writer.keys.iter();
-                keys.any(|key| key.child_target == Some(index) && key.nulled_columns.contains(name))
-            };
             let table = self.0.entry(target.table.oid).or_default();
             table.key = target.key.clone();
             table.exact_columns = target.columns.keys().cloned().collect();
-            table
-                .exact_columns
-                .retain(|name| target.is_restored_exactly(name) && !is_nulled(name));
+            table.exact_columns.retain(|name| {
+                target.is_restored_exactly(name) && !writer.is_nulled_with_parent(index, name)
+            });
 
             // The entries under a row's former key may be about another row.
             let keeps_key = |write: &&UndoWrite| {
@@ -126,10 +121,7 @@ impl WrittenTable {
 
     /// An entry that has only the changed columns has no key in its images.
     fn key_of(&self, entry: &UndoEntry) -> Option<String> {
-        let in_image = |image: &PackedRow| {
-            let values: Option<Vec<_>> = self.key.iter().map(|name| image.get(name)).collect();
-            values.map(|values| key::text_of(&values))
-        };
+        let in_image = |image: &PackedRow| image.key_text(&self.key);
         let mut images = entry.old.iter().chain(&entry.new);
         images.find_map(in_image).or_else(|| entry.key.clone())
     }
@@ -188,7 +180,7 @@ struct RowHistory {
 
 impl RowHistory {
     fn of(mut entries: Vec<SourcedEntry>) -> RowHistory {
-        entries.sort_by_cached_key(|(entry, _)| (entry.moment, entry.id.len(), entry.id.clone()));
+        entries.sort_by_cached_key(|(entry, _)| EntryPosition::of(entry));
         let is_undone = |(_, source): &SourcedEntry| *source == ChangeSource::Undone;
         let end = entries.iter().rposition(is_undone).map_or(0, |at| at + 1);
         let (request, later) = entries.split_at(end);
