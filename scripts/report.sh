@@ -60,10 +60,11 @@ report_limit() {
     report_row "$1" "$2" 'the limit' "$3" "$4" "$5" '' '<= 1'
 }
 
-# steady_throughput CLIENTS FILE [PROTOCOL]
-# Prints the transactions a second of a script for pgbench. The first two seconds do not count: each connection loads a
+# steady_throughput CLIENTS FILE [PROTOCOL [WARM_UP]]
+# Prints the transactions a second of a script for pgbench. The first WARM_UP seconds (2) do not count: each connection loads a
 # library or compiles a function in them.
 steady_throughput() {
-    "$bin/pgbench" -n -M "${3:-prepared}" -c "$1" -j 2 -T $((${SECONDS_EACH:-3} + 2)) -P 1 -f "$2" 2>&1 |
-        awk '/^progress/ && $2 >= 3 { sum += $4; seconds++ } END { print sum / seconds }'
+    local warm_up=${4:-2}
+    "$bin/pgbench" -n -M "${3:-prepared}" -c "$1" -j 2 -T $((${SECONDS_EACH:-3} + warm_up)) -P 1 -f "$2" 2>&1 |
+        awk -v warm_up="$warm_up" '/^progress/ && $2 >= warm_up + 1 { sum += $4; seconds++ } END { print sum / seconds }'
 }
