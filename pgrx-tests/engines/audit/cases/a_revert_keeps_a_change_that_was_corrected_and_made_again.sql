@@ -47,3 +47,32 @@ CALL later('9', 'DELETE FROM users WHERE id = 3');
 SELECT test.holds(lines ~ 'diaries 1 (deleted since|stays with parent).*users 1 deleted since by 1.*users 3 reverted', lines) FROM lines(revert('users', '{partial}'));
 SELECT test.equal(array_agg(name ORDER BY id), '{Bob,Cy}') FROM users;
 SELECT test.equal(count(*), 1, 'waiting erasures of Ada') FROM community_state.waiting_erasure WHERE id = '1';
+
+-- Each key of a document is decided alone. Profile 1 was made private and then public again, while its theme stayed wrong.
+CREATE TABLE profiles (id int PRIMARY KEY, settings jsonb, level int);
+SELECT audit_tables();
+INSERT INTO profiles SELECT generate_series(1, 2), '{"theme": "light", "privacy": {"public": false}}';
+CALL mistake('0', $$UPDATE profiles SET settings = '{"theme": "dark", "privacy": {"public": true}}'$$);
+CALL later('1', $$UPDATE profiles SET settings = jsonb_set(settings, '{privacy,public}', 'false') WHERE id = 1$$);
+CALL later('2', $$UPDATE profiles SET settings = jsonb_set(settings, '{privacy,public}', 'true') WHERE id = 1$$);
+SELECT test.holds(lines ~ 'profiles 1 {settings} changed since by 2.*profiles 2 {settings} reverted', lines) FROM lines(revert('profiles', '{partial}'));
+SELECT test.equal(array_agg(settings ORDER BY id),
+                  ARRAY['{"theme": "light", "privacy": {"public": true}}', '{"theme": "light", "privacy": {"public": false}}']::jsonb[])
+FROM profiles;
+
+-- The mistake turns each 0 into 1, and later requests write 0, 1 or 2 at random. In the model, a value is reverted only if it is 1
+-- and has never been 0 again.
+SELECT setseed(0.138);
+INSERT INTO profiles SELECT generate_series(10, 49), '{"a": 0, "b": 0}', 0;
+CREATE TABLE test.model AS SELECT id, name, 1 AS value, false AS was_put_back FROM generate_series(10, 49) AS id, unnest('{a,b,level}'::text[]) AS name;
+CREATE VIEW test.modelled AS
+SELECT id, jsonb_object_agg(name, value) - 'level' AS settings, max(value) FILTER (WHERE name = 'level') AS level FROM test.model GROUP BY id;
+\set copy_model 'UPDATE profiles p SET settings = m.settings, level = m.level FROM test.modelled m WHERE m.id = p.id'
+CALL mistake('0', :'copy_model');
+SELECT 'UPDATE test.model SET value = floor(random() * 3) WHERE random() < 0.5', 'UPDATE test.model SET was_put_back = true WHERE value = 0',
+       format('CALL later(%L, %L)', round, :'copy_model')
+FROM generate_series(1, 4) AS round \gexec
+SELECT test.holds(count(*) FILTER (WHERE was_put_back) > 5 AND count(*) FILTER (WHERE NOT was_put_back) > 5) FROM test.model WHERE value = 1;
+SELECT lines(revert('profiles', '{partial}'));
+UPDATE test.model SET value = 0 WHERE value = 1 AND NOT was_put_back;
+SELECT test.equal(count(*), 0, 'rows that differ from the model') FROM (TABLE test.modelled EXCEPT TABLE profiles) AS different;

@@ -13,6 +13,7 @@ use crate::engines::audit::undo::planning::target::{UndoRowId, UndoTarget};
 use crate::engines::audit::undo::planning::write::UndoWrite;
 use crate::engines::audit::undo::reading::later_entries::LaterEntries;
 use crate::engines::audit::undo::reading::packed_row::PackedRow;
+use crate::engines::audit::undo::revert::json_keys::KeyPath;
 use crate::engines::audit::undo::revert::overview::{ParentKey, TargetFamily};
 use crate::engines::audit::undo::writing::constraints::TargetForeignKey;
 use crate::engines::audit::undo::writing::writer::UndoWriter;
@@ -28,6 +29,8 @@ pub struct StayingRows {
     values: HashMap<UndoRowId, Vec<Stay>>,
     /// Those that the current attempt has found.
     new_values: Vec<(UndoRowId, Stay)>,
+    /// The keys of `jsonb` columns that earlier attempts found to have to stay, with their columns.
+    json_keys: HashMap<UndoRowId, Vec<(String, KeyPath)>>,
     pub family: Rc<TargetFamily>,
     /// The parent keys, each with its table, whose DELETE does not run, such as `{id: 7}` in
     /// `orders`. The rows that reference them are not deleted either.
@@ -96,8 +99,22 @@ impl StayingRows {
         self.values.get(row).map_or(&[], Vec::as_slice)
     }
 
+    /// Makes the next attempt of a revert keep the value at `path` in a `jsonb` column.
+    pub fn add_json_key(&mut self, row: UndoRowId, column: &str, path: KeyPath) {
+        let known = self.json_keys.entry(row).or_default();
+        let key = (column.to_owned(), path);
+        if !known.contains(&key) {
+            known.push(key);
+            self.needs_repeat = true;
+        }
+    }
+
+    pub fn json_keys_of(&self, row: &UndoRowId) -> &[(String, KeyPath)] {
+        self.json_keys.get(row).map_or(&[], Vec::as_slice)
+    }
+
     pub fn has_values(&self) -> bool {
-        !self.values.is_empty()
+        !self.values.is_empty() || !self.json_keys.is_empty()
     }
 
     pub fn has_row_of(&self, table: Oid) -> bool {

@@ -4,10 +4,69 @@
 //! and the user then chooses a dark theme. The result is `{"public": false, "theme": "dark"}`.
 //! Nested objects are merged in the same way, but arrays, strings and numbers stay whole.
 
+use crate::engines::audit::undo::planning::column::is_hash;
 use serde_json::{Map, Value};
 
 /// The keys that lead from the document to one of its values.
 pub type KeyPath = Vec<String>;
+
+/// Parses a logged `jsonb` value. Returns `None` for a document that is logged only as its hash, or
+/// is nested too deeply.
+pub fn parse(text: &str) -> Option<Value> {
+    if is_hash(text) {
+        return None;
+    }
+    serde_json::from_str(text).ok()
+}
+
+/// Returns the value at `path`, or `None` if one of its keys is missing.
+pub fn value_at<'a>(document: &'a Value, path: &[String]) -> Option<&'a Value> {
+    path.iter().try_fold(document, |value, key| value.get(key))
+}
+
+/// Returns the paths of the values that differ, as deep as [`KeyMerge`] decides them separately.
+pub fn changed_paths(before: Option<&Value>, after: Option<&Value>) -> Vec<KeyPath> {
+    if before == after {
+        return Vec::new();
+    }
+    let empty = Map::new();
+    let (Some(before), Some(Value::Object(after))) = (keys_before(before, &empty), after) else {
+        return vec![KeyPath::new()];
+    };
+
+    let mut paths = Vec::new();
+    for key in keys_of_both(before, after) {
+        for mut path in changed_paths(before.get(key), after.get(key)) {
+            path.insert(0, key.clone());
+            paths.push(path);
+        }
+    }
+    // The change may be only that an empty object was created.
+    if paths.is_empty() {
+        paths.push(KeyPath::new());
+    }
+    paths
+}
+
+/// Treats a missing object as an empty one. So if a transaction created the object, its keys are
+/// removed and the later ones remain.
+fn keys_before<'a>(
+    before: Option<&'a Value>,
+    empty: &'a Map<String, Value>,
+) -> Option<&'a Map<String, Value>> {
+    match before {
+        None | Some(Value::Null) => Some(empty),
+        Some(value) => value.as_object(),
+    }
+}
+
+fn keys_of_both<'a>(
+    before: &'a Map<String, Value>,
+    after: &'a Map<String, Value>,
+) -> impl Iterator<Item = &'a String> {
+    let added = after.keys().filter(|key| !before.contains_key(*key));
+    before.keys().chain(added)
+}
 
 pub struct KeyMerge {
     /// The values that were not reverted, in this transaction or in a newer one of the request.
@@ -69,15 +128,10 @@ impl KeyMerge {
             return before.cloned();
         }
 
-        // If the transaction created the object, its keys are removed and the later ones remain.
         let empty = Map::new();
-        let keys_before = match before {
-            None | Some(Value::Null) => Some(&empty),
-            Some(value) => value.as_object(),
-        };
         if !is_kept
             && let (Some(before), Some(Value::Object(after)), Some(Value::Object(live))) =
-                (keys_before, after, live)
+                (keys_before(before, &empty), after, live)
         {
             return Some(Value::Object(
                 self.revert_keys(before, after, original, live),
@@ -99,8 +153,7 @@ impl KeyMerge {
         live: &Map<String, Value>,
     ) -> Map<String, Value> {
         let mut merged = live.clone();
-        let added = after.keys().filter(|key| !before.contains_key(*key));
-        for key in before.keys().chain(added) {
+        for key in keys_of_both(before, after) {
             let versions = Versions {
                 before: before.get(key),
                 after: after.get(key),

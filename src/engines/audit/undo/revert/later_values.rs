@@ -5,11 +5,10 @@
 //! as `subject_id` and `subject_type`, stay together. A *write* is the statement that reverts one
 //! row for one transaction, and a value's *original* is its state before the request.
 
-use super::json_keys::{KeyMerge, KeyPath};
+use super::json_keys::{self, KeyMerge, KeyPath};
 use super::overview::RequestOverview;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::undo::checking::staying::StayingRows;
-use crate::engines::audit::undo::planning::column::is_hash;
 use crate::engines::audit::undo::planning::stay::{Stay, StayCause, StayReason};
 use crate::engines::audit::undo::planning::target::{UndoRowId, UndoTarget};
 use crate::engines::audit::undo::planning::write::UndoWrite;
@@ -97,6 +96,12 @@ impl LaterValues {
             for stay in staying.values_of(&row) {
                 if omit(target, write, stay) {
                     known.stays.push(stay.clone());
+                }
+            }
+            for (name, path) in staying.json_keys_of(&row) {
+                let paths = known.paths.entry(name.clone()).or_default();
+                if !paths.contains(path) {
+                    paths.push(path.clone());
                 }
             }
             if !known.stays.is_empty() || !known.paths.is_empty() {
@@ -327,12 +332,11 @@ fn forget_generated_values(target: &UndoTarget, write: &mut UndoWrite) {
     }
 }
 
-/// Parses the value of a `jsonb` column. Returns `None` for another type, and for a document that
-/// is logged only as its hash or is nested too deeply.
+/// Parses the value of a `jsonb` column. Returns `None` for another type.
 fn document(target: &UndoTarget, row: &PackedRow, name: &str) -> Option<Value> {
     let text = row.get(name)?;
-    if target.columns[name].base_type != pg_sys::JSONBOID || is_hash(text) {
+    if target.columns[name].base_type != pg_sys::JSONBOID {
         return None;
     }
-    serde_json::from_str(text).ok()
+    json_keys::parse(text)
 }

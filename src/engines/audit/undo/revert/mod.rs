@@ -16,7 +16,7 @@
 
 pub mod already_reverted;
 pub mod checks;
-mod json_keys;
+pub mod json_keys;
 pub mod later_values;
 pub mod lines;
 pub mod overview;

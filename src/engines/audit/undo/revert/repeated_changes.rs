@@ -5,6 +5,7 @@
 //! same goes for a restored user who has since closed her account. A row's *original* is its state
 //! before the request, and a *write* is the statement that reverts one row.
 
+use super::json_keys::{self, KeyPath, value_at};
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::undo::checking::staying::StayingRows;
 use crate::engines::audit::undo::planning::stay::{Stay, StayCause, StayReason};
@@ -14,7 +15,7 @@ use crate::engines::audit::undo::reading::activity::{ChangeSource, LogActivity};
 use crate::engines::audit::undo::reading::entries::{EntryPosition, LoggedTransaction, UndoEntry};
 use crate::engines::audit::undo::reading::packed_row::PackedRow;
 use crate::engines::audit::undo::writing::writer::UndoWriter;
-use pgrx::pg_sys::Oid;
+use pgrx::pg_sys::{JSONBOID, Oid};
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 /// The rows that one attempt of a revert has written, by table.
@@ -26,6 +27,7 @@ struct WrittenTable {
     key: Vec<String>,
     /// The columns in which a restored row equals its original.
     exact_columns: Vec<String>,
+    jsonb_columns: Vec<String>,
     /// By the primary key as text.
     rows: HashMap<String, WrittenRow>,
 }
@@ -49,6 +51,10 @@ impl WrittenRows {
             table.exact_columns.retain(|name| {
                 target.is_restored_exactly(name) && !writer.is_nulled_with_parent(index, name)
             });
+            table.jsonb_columns = target.columns.keys().cloned().collect();
+            table
+                .jsonb_columns
+                .retain(|name| target.columns[name].base_type == JSONBOID);
 
             // The entries under a row's former key may be about another row.
             let keeps_key = |write: &&UndoWrite| {
@@ -140,6 +146,15 @@ impl WrittenTable {
         match (&history.original, &history.after_request) {
             (Some(original), Some(after)) => {
                 for name in &row.updated_columns {
+                    if self.jsonb_columns.contains(name)
+                        && let Some(paths) = history.repeated_json_keys(name)
+                    {
+                        for path in paths {
+                            staying.add_json_key(row.id.clone(), name, path);
+                        }
+                        continue;
+                    }
+
                     let value = original.get(name);
                     if value.is_some()
                         && value != after.get(name)
@@ -203,6 +218,22 @@ impl RowHistory {
             after_request,
             later: states,
         }
+    }
+
+    /// Returns the keys in the `jsonb` column `name` that have had their original value again, and
+    /// do not have it now. Returns `None` if the column must be decided as a whole.
+    fn repeated_json_keys(&self, name: &str) -> Option<Vec<KeyPath>> {
+        let document = |row: &PackedRow| json_keys::parse(row.get(name)?);
+        let original = document(self.original.as_ref()?)?;
+        let after_request = document(self.after_request.as_ref()?)?;
+        let later: Vec<_> = self.later.iter().flatten().filter_map(document).collect();
+
+        let mut paths = json_keys::changed_paths(Some(&original), Some(&after_request));
+        paths.retain(|path| {
+            let is_original = |state| value_at(state, path) == value_at(&original, path);
+            later.iter().any(is_original) && !later.last().is_some_and(is_original)
+        });
+        Some(paths)
     }
 }
 
