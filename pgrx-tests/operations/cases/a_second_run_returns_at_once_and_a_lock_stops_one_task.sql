@@ -32,3 +32,10 @@ SELECT test.equal(count(DISTINCT tried_at), 1, 'the second call began no task') 
 INSERT INTO visits VALUES (2, now() - interval '1 year');
 SELECT dblink_exec('other', 'CALL community_core.maintain()');
 SELECT test.equal(count(*), 0, 'the lock ends with the run') FROM visits;
+
+-- The other session ends between two transactions of a run, so that no abort releases its lock.
+SELECT FROM dblink('other', 'SELECT community_core.begin_maintenance(NULL)') AS call (nothing text);
+SELECT pg_terminate_backend(pid, 60000) FROM dblink('other', 'SELECT pg_backend_pid()') AS other (pid int);
+INSERT INTO visits VALUES (3, now() - interval '1 year');
+CALL community_core.maintain();
+SELECT test.equal(count(*), 0, 'the lock ends with the session') FROM visits;

@@ -5,6 +5,8 @@
 //! calls of all other sessions.
 
 use pgrx::pg_sys::{self, LockAcquireResult};
+use std::ffi::c_int;
+use std::sync::Once;
 
 const MODE: pg_sys::LOCKMODE = pg_sys::ExclusiveLock as pg_sys::LOCKMODE;
 
@@ -23,6 +25,10 @@ fn tag() -> pg_sys::LOCKTAG {
 
 /// Acquires the lock unless another session has it. Raises 25006 on a standby.
 pub fn try_acquire() -> bool {
+    static REGISTERED: Once = Once::new();
+    // SAFETY: the callback is a function of this library, which is never unloaded.
+    REGISTERED.call_once(|| unsafe { pg_sys::on_shmem_exit(Some(release_at_exit), 0.into()) });
+
     // SAFETY: the name is NUL-terminated, and the lock manager copies the tag.
     let result = unsafe {
         pg_sys::PreventCommandIfReadOnly(c"maintain()".as_ptr());
@@ -40,4 +46,14 @@ pub fn try_acquire() -> bool {
 pub fn release() {
     // SAFETY: the lock manager only warns if the session lacks the lock.
     unsafe { pg_sys::LockRelease(&tag(), MODE, true) };
+}
+
+/// A session that exits between two transactions aborts none, and PostgreSQL would keep its lock
+/// until the server restarts.
+#[pgrx::pg_guard]
+unsafe extern "C-unwind" fn release_at_exit(_code: c_int, _argument: pg_sys::Datum) {
+    // SAFETY: these callbacks run after ShutdownPostgres has ended any transaction. They run in the
+    // reverse order of their registration, so ProcKill has not yet detached this backend from the
+    // lock manager.
+    unsafe { pg_sys::LockReleaseSession(pg_sys::DEFAULT_LOCKMETHOD as pg_sys::LOCKMETHODID) };
 }
