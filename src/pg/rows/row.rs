@@ -51,10 +51,10 @@ impl<'a> TriggerTuple<'a> {
     /// Checks whether this transaction has inserted this version of a stored row, such as the old
     /// row of an UPDATE.
     pub fn is_from_this_transaction(&self) -> bool {
-        // SAFETY: the tuple has a header, and every bit pattern is a valid transaction ID.
-        // TransactionIdIsCurrentTransactionId only compares it with this backend's own IDs.
+        // SAFETY: the tuple has a header. TransactionIdIsCurrentTransactionId accepts any ID, and
+        // only compares it with this backend's own. RI_FKey_fk_upd_check_required does the same.
         unsafe {
-            let inserter = (*(*self.tuple).t_data).t_choice.t_heap.t_xmin;
+            let inserter = pg_sys::HeapTupleHeaderGetXmin((*self.tuple).t_data);
             pg_sys::TransactionIdIsCurrentTransactionId(inserter)
         }
     }
