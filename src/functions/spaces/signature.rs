@@ -1,8 +1,7 @@
 //! Signs webhooks with HMAC-SHA256 (RFC 2104, FIPS 198-1), so that a receiver can verify their
 //! sender and time.
 
-use hmac::{Hmac, Mac};
-use sha2::Sha256;
+use ring::hmac;
 
 /// Returns the HMAC of `<timestamp>.<body>` in lowercase hexadecimal. `timestamp` is in seconds.
 pub fn signature(secret: &[u8], timestamp: i64, body: &[u8]) -> String {
@@ -12,14 +11,12 @@ pub fn signature(secret: &[u8], timestamp: i64, body: &[u8]) -> String {
     ))
 }
 
-fn authenticate(key: &[u8], message: &[&[u8]]) -> [u8; 32] {
-    // This cannot fail: HMAC pads a short key, and hashes one that is longer than a block.
-    let mut mac = <Hmac<Sha256> as Mac>::new_from_slice(key)
-        .unwrap_or_else(|_| unreachable!("HMAC takes keys of every length"));
+fn authenticate(key: &[u8], message: &[&[u8]]) -> hmac::Tag {
+    let mut context = hmac::Context::with_key(&hmac::Key::new(hmac::HMAC_SHA256, key));
     for part in message {
-        mac.update(part);
+        context.update(part);
     }
-    mac.finalize().into_bytes().into()
+    context.sign()
 }
 
 #[cfg(test)]

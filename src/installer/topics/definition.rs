@@ -6,7 +6,7 @@
 
 use crate::error;
 use crate::sql_files;
-use sha2::{Digest, Sha256};
+use ring::digest::{SHA256, digest};
 
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 
@@ -62,7 +62,7 @@ impl Module {
 
     /// Returns a hash of the topic files of the first `parts` parts.
     pub fn fingerprint(&self, parts: usize) -> String {
-        hex::encode(Sha256::digest(self.topics(parts).concat()))
+        hex::encode(digest(&SHA256, self.topics(parts).concat().as_bytes()))
     }
 
     /// Returns how many parts there are up to and including `part`, or raises an error that lists

@@ -12,12 +12,11 @@
 //! integer column at the start of the list. A row of an audited table can own values too, so that
 //! `erase_audit_record()` can erase them.
 
-use super::hash::{Hash, ListHasher, hash_of};
+use super::hash::{Hash, ListHasher, hash_of, sha256};
 use crate::pg::claims::uuid;
 use crate::pg::rows::jsonb_format::{self, JsonbElement};
 use pgrx::Uuid;
 use serde::{Deserialize, Serialize};
-use sha2::{Digest, Sha256};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, HashSet};
 
@@ -178,11 +177,10 @@ impl Secret {
 
     /// Returns sha256(salt || value).
     fn commit(&self, value: &[u8]) -> Hash {
-        let mut hasher = Sha256::new();
-        if let Some(Salt(salt)) = self.salt {
-            hasher.update(salt);
+        match &self.salt {
+            Some(Salt(salt)) => sha256(&[salt, value]),
+            None => sha256(&[value]),
         }
-        hasher.chain_update(value).finalize().into()
     }
 
     /// Returns the text that replaces the person's uuid in JSON: `erased ` and the first 32 hex

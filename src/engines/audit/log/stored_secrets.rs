@@ -5,7 +5,7 @@
 //!
 //! `[{"person": "actor:7"}, {"person": "record:12"}, "<seed in base64> 0a0b1c1d1e", "remark"]`
 //!
-//! The owners come first, as the objects that the GIN index of the seals expects. The seed is
+//! The owners come first, as the objects that the indexes of the seals expect. The seed is
 //! followed by a code for each [`Secret`]: the index of its owner and a letter for its column, in
 //! upper case for an id inside a JSON value. The letters count through [`DEFAULT_COLUMNS`], and
 //! then through the names at the end of the array.
@@ -13,12 +13,12 @@
 //! The seed yields every salt of its entry. An erasure must therefore replace this form with the
 //! long one.
 
+use super::hash::sha256;
 use super::personal::{Salt, Secret};
 use crate::pg::rows::jsonb_format::{self, JsonbElement};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
 use serde_json::{Value, json};
-use sha2::{Digest, Sha256};
 
 pub type SaltSeed = [u8; 16];
 
@@ -65,9 +65,7 @@ pub fn exported(text: &str) -> Option<Value> {
 /// Gives each secret its salt. The halves of `sha256(seed || n)` are the salts `2n` and `2n + 1`.
 pub fn derive_salts(seed: &SaltSeed, secrets: &mut [Secret]) {
     for (number, pair) in (0_u32..).zip(secrets.chunks_mut(2)) {
-        let hash = Sha256::new_with_prefix(seed)
-            .chain_update(number.to_be_bytes())
-            .finalize();
+        let hash = sha256(&[seed, &number.to_be_bytes()]);
         for (secret, salt) in pair.iter_mut().zip(hash.as_chunks().0) {
             secret.salt = Some(Salt(*salt));
         }

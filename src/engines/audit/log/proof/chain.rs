@@ -11,9 +11,8 @@
 //! - fault: a verification failure that `verify_audit` reports
 
 use super::fault::{ChainFault, FaultKind};
-use crate::engines::audit::log::hash::{Hash, START, link};
+use crate::engines::audit::log::hash::{Hash, START, link, sha256};
 use serde::{Deserialize, Serialize};
-use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Lists the values that one erasure removed from a chain's entries. It is appended to that chain,
@@ -28,7 +27,7 @@ pub struct ErasureRecord {
 
 /// Returns the digest for the seal of an erasure record or note, from its JSON text.
 pub fn text_digest(text: &str) -> Hash {
-    Sha256::digest(text).into()
+    sha256(&[text.as_bytes()])
 }
 
 pub struct Seal {

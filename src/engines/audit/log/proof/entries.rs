@@ -9,7 +9,7 @@
 use super::fault::{Fault, FaultKind};
 use super::scope::ProofScope;
 use crate::engines::audit::log::Log;
-use crate::engines::audit::log::hash::{Hash, from_bytes};
+use crate::engines::audit::log::hash::{Hash, from_bytes, sha256};
 use crate::engines::audit::log::note::Fill;
 use crate::engines::audit::log::sealing::unsealed;
 use crate::engines::audit::log::shape::LogShape;
@@ -18,7 +18,6 @@ use crate::engines::audit::log::stored_secrets;
 use crate::pg::context::with_settings;
 use crate::pg::query::{self, Record};
 use rustc_hash::FxHashMap;
-use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
@@ -117,13 +116,10 @@ pub fn compare(log: &Log, shape: &LogShape, scope: &ProofScope) -> EntryComparis
 
         for &index in younger {
             if let (Some(Fill::Each(_)), Some(value)) = (&shape.fills[index], &values[index]) {
-                let hash = Sha256::new_with_prefix(sealed)
-                    .chain_update(value)
-                    .finalize();
                 varying
                     .entry((index, found.required(1)))
                     .or_default()
-                    .push(hash.into());
+                    .push(sha256(&[&sealed, value]));
             }
         }
     };
@@ -133,7 +129,7 @@ pub fn compare(log: &Log, shape: &LogShape, scope: &ProofScope) -> EntryComparis
 
     for ((index, chain), mut hashes) in varying {
         hashes.sort_unstable();
-        let hash = hex::encode(Sha256::digest(hashes.as_flattened()));
+        let hash = hex::encode(sha256(&[hashes.as_flattened()]));
         compared
             .hashes
             .entry(index)

@@ -73,6 +73,12 @@ proptest! {
     }
 
     #[test]
+    fn short_and_long_pieces_are_hashed_like_their_concatenation(pieces in vec(vec(any::<u8>(), 0..1500), 0..5)) {
+        let slices: Vec<_> = pieces.iter().map(Vec::as_slice).collect();
+        prop_assert_eq!(hash::sha256(&slices), Hash::from(Sha256::digest(pieces.concat())));
+    }
+
+    #[test]
     fn one_change_of_a_chain_is_one_fault_at_its_seal(
         entries in vec(any::<(Hash, Option<i64>)>(), 1..9), place: Index, change in prop::sample::select(TAMPERINGS)
     ) {
