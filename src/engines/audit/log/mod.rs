@@ -16,6 +16,7 @@ pub mod find;
 pub mod hash;
 pub mod note;
 pub mod options;
+pub mod owner_indexes;
 pub mod personal;
 pub mod proof;
 pub mod removal;

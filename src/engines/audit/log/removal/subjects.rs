@@ -3,32 +3,33 @@
 //!
 //! A subject is the owner of logged values: a person (a uuid or `actor:7`) or a row of an audited
 //! table (`record:12`). A seal is an entry's hash record in `<log>_seal`. Its column `personal`
-//! lists the entry's subjects, and usually has a GIN index on them.
+//! lists the entry's subjects, and [`owner_indexes`] finds them there.
 
 use crate::engines::audit::log::Log;
+use crate::engines::audit::log::owner_indexes::{self, OwnerIndexes};
 use crate::engines::audit::log::personal::Secret;
 use crate::pg::limited::MemoryGrowth;
 use crate::pg::query::{self, Snapshot};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Finds the seals that list one of the subjects $1, with one index lookup per subject. The
-/// operator `?|` would compare each seal with all subjects.
-const PROBE: &str = "
-SELECT s.chain, s.sequence, s.entry::text, k.subject FROM unnest($1) k (subject), LATERAL (
-    SELECT chain, sequence, entry FROM <seal>
-    WHERE personal IS NOT NULL AND jsonb_path_query_array(personal, '$[*].person') ? k.subject OFFSET 0) s";
+/// Returns SQL that finds the seals that list one of the subjects $1, by running `lookup` for each
+/// subject. The operator `?|` would compare each seal with all subjects.
+fn probe_each(lookup: &str) -> String {
+    format!(
+        "SELECT s.chain, s.sequence, s.entry::text, k.subject FROM unnest($1) k (subject), LATERAL ({lookup} OFFSET 0) s"
+    )
+}
 
-/// Finds the seals that list one of the subjects $1 in a single scan. Used for several subjects if
-/// the GIN index is missing.
+/// Finds the seals that list one of the subjects $1 in a single scan. Used if an index on the
+/// owners is missing.
 const SCAN: &str = "
 SELECT s.chain, s.sequence, s.entry::text, k.subject
 FROM <seal> s, jsonb_array_elements_text(jsonb_path_query_array(s.personal, '$[*].person')) k (subject)
 WHERE k.subject = ANY ($1)";
 
-/// Returns a row if the table of seals $1 has its GIN index. If $2 is true, also flushes that
-/// index's pending list.
-const PREPARE_INDEX: &str = "
-SELECT CASE WHEN $2 THEN gin_clean_pending_list(i.indexrelid) ELSE 0 END
+/// Flushes the pending list of the GIN index on the table of seals $1.
+const FLUSH_PENDING_LIST: &str = "
+SELECT gin_clean_pending_list(i.indexrelid)
 FROM pg_index i JOIN pg_class x ON x.oid = i.indexrelid JOIN pg_am m ON m.oid = x.relam
 WHERE i.indrelid = $1 AND i.indisvalid AND m.amname = 'gin' AND i.indexprs IS NOT NULL";
 
@@ -87,10 +88,15 @@ impl ErasureSubjects<'_> {
     pub fn seals(&self, log: &Log) -> BTreeSet<FoundSeal> {
         let names = self.names();
         let [seals, _] = log.side_tables();
-        let arguments = [seals.into(), (names.len() > FEW_PROBES).into()];
-        let probes =
-            names.len() == 1 || !query::values::<i64>(PREPARE_INDEX, &arguments).is_empty();
-        let sql = log.sql(if probes { PROBE } else { SCAN });
+        if names.len() > FEW_PROBES {
+            query::values::<i64>(FLUSH_PENDING_LIST, &[seals.into()]);
+        }
+
+        let sql = log.sql(&match OwnerIndexes::of(seals) {
+            OwnerIndexes::ByPosition => probe_each(owner_indexes::LOOKUP_BY_POSITION),
+            OwnerIndexes::OneGin => probe_each(owner_indexes::LOOKUP_IN_ONE_GIN),
+            OwnerIndexes::Incomplete => SCAN.to_owned(),
+        });
         let mut found = BTreeSet::new();
         let mut growth = MemoryGrowth::default();
         query::for_each(&sql, &[names.into()], |row| {

@@ -19,7 +19,7 @@ use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::sealing::seal_shape;
 use crate::engines::audit::log::sealing::unsealed;
 use crate::engines::audit::log::{Log, LogRow, STARTS};
-use crate::engines::audit::log::{find, options, statements};
+use crate::engines::audit::log::{find, options, owner_indexes, statements};
 use crate::engines::audit::spec::AuditLog;
 use crate::error;
 use crate::pg::catalog::constraints;
@@ -395,8 +395,12 @@ fn times(table: Oid) -> Vec<String> {
     sorted.into_iter().collect()
 }
 
+fn table_named(name: &str) -> Option<Oid> {
+    query::value("SELECT to_regclass($1)::oid", &[name.into()])
+}
+
 fn exists(table: &str) -> bool {
-    !query::values::<Oid>("SELECT to_regclass($1)::oid", &[table.into()]).is_empty()
+    table_named(table).is_some()
 }
 
 /// Creates any missing side tables, and revokes all other roles' privileges on both.
@@ -422,12 +426,10 @@ fn create_side_tables(log: &Log) {
         name(head_name, "pkey"),
     ));
 
-    if !log.spec.erasable.is_empty() {
-        query::execute_ddl(&format!(
-            "CREATE INDEX IF NOT EXISTS {} ON {seal} USING gin (jsonb_path_query_array(personal, '$[*].person'))
-                 WHERE personal IS NOT NULL",
-            name(seal_name, "person_idx")
-        ));
+    if !log.spec.erasable.is_empty()
+        && let Some(seals) = table_named(seal)
+    {
+        owner_indexes::create(log, seals);
     }
 
     // This index finds a chain's erasure records. Building it on an existing table would block the

@@ -1,0 +1,161 @@
+//! Creates and recognizes the indexes with which an erasure finds the seals of one owner. An owner
+//! is a person or an audited row, and `<log>_seal.personal` lists those of an entry:
+//!
+//! `[{"person": "actor:7"}, {"person": "record:12"}, …]`
+//!
+//! Most such lists have one or two objects, and a B-tree on each position finds them. Longer lists
+//! are in a GIN index instead, which writes several times as much WAL for a key. A log from before
+//! release 0.11.0 has one GIN index on all lists.
+
+use super::Log;
+use crate::attachment::finding::Finding;
+use crate::attachment::fix::Fix;
+use crate::attachment::guard;
+use crate::engines::audit::access;
+use crate::pg::catalog::quote_ident;
+use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
+use crate::pg::query::{self, Snapshot};
+use pgrx::pg_sys::Oid;
+
+/// The indexes that a table of seals has on its owners.
+pub enum OwnerIndexes {
+    ByPosition,
+    OneGin,
+    /// Some owners are in no index.
+    Incomplete,
+}
+
+/// Finds the seals that list the owner `k.subject` with [`OwnerIndexes::ByPosition`]. Each branch
+/// repeats the predicate of its index, which the planner could otherwise not use.
+pub const LOOKUP_BY_POSITION: &str = "
+SELECT chain, sequence, entry FROM <seal>
+WHERE personal IS NOT NULL AND jsonb_typeof(personal -> 2) = 'object' IS NOT TRUE
+  AND hashtext(personal -> 0 ->> 'person') = hashtext(k.subject) AND personal -> 0 ->> 'person' = k.subject
+UNION ALL SELECT chain, sequence, entry FROM <seal>
+WHERE personal -> 1 ->> 'person' IS NOT NULL AND jsonb_typeof(personal -> 2) = 'object' IS NOT TRUE
+  AND hashtext(personal -> 1 ->> 'person') = hashtext(k.subject) AND personal -> 1 ->> 'person' = k.subject
+UNION ALL SELECT chain, sequence, entry FROM <seal>
+WHERE personal IS NOT NULL AND jsonb_typeof(personal -> 2) = 'object'
+  AND jsonb_path_query_array(personal, '$[*].person') ? k.subject";
+
+/// Finds the seals that list the owner `k.subject` with [`OwnerIndexes::OneGin`].
+pub const LOOKUP_IN_ONE_GIN: &str = "
+SELECT chain, sequence, entry FROM <seal>
+WHERE personal IS NOT NULL AND jsonb_path_query_array(personal, '$[*].person') ? k.subject";
+
+// The B-trees index a hash, because an owner's name can be too long for a B-tree.
+const FIRST_OWNER: &str = "(hashtext(personal -> 0 ->> 'person')) \
+    WHERE personal IS NOT NULL AND jsonb_typeof(personal -> 2) = 'object' IS NOT TRUE";
+const SECOND_OWNER: &str = "(hashtext(personal -> 1 ->> 'person')) \
+    WHERE personal -> 1 ->> 'person' IS NOT NULL AND jsonb_typeof(personal -> 2) = 'object' IS NOT TRUE";
+const LONG_LISTS: &str = "USING gin (jsonb_path_query_array(personal, '$[*].person')) \
+    WHERE jsonb_typeof(personal -> 2) = 'object'";
+
+/// Tells which indexes the table of seals $1 has. They are recognized by their expressions, because
+/// the owner of a converted log has chosen their names.
+const EXISTING: &str = "
+SELECT bool_or(expression ~ 'hashtext.*personal\"? -> 0') IS TRUE,
+       bool_or(expression ~ 'hashtext.*personal\"? -> 1') IS TRUE,
+       bool_or(expression ~ 'jsonb_path_query_array') IS TRUE,
+       bool_or(expression ~ 'jsonb_path_query_array' AND predicate !~ 'jsonb_typeof') IS TRUE
+FROM pg_index, pg_get_expr(indexprs, indrelid) expression, coalesce(pg_get_expr(indpred, indrelid), '') predicate
+WHERE indrelid = $1 AND indisvalid";
+
+#[derive(Default)]
+struct ExistingIndexes {
+    seals: Oid,
+    has_first_owner: bool,
+    has_second_owner: bool,
+    has_long_lists: bool,
+    has_all_lists: bool,
+}
+
+impl ExistingIndexes {
+    fn of(seals: Oid) -> ExistingIndexes {
+        let read = |row: &query::Record| ExistingIndexes {
+            seals,
+            has_first_owner: row.required(1),
+            has_second_owner: row.required(2),
+            has_long_lists: row.required(3),
+            has_all_lists: row.required(4),
+        };
+        let mut rows = Snapshot::Latest.run(|| query::rows(EXISTING, &[seals.into()], read));
+        rows.pop().unwrap_or_default()
+    }
+
+    /// Returns the definitions of the indexes without which an erasure reads all seals.
+    fn missing(&self) -> Vec<&'static str> {
+        if self.has_all_lists {
+            return Vec::new();
+        }
+        let all = [
+            (FIRST_OWNER, self.has_first_owner),
+            (SECOND_OWNER, self.has_second_owner),
+            (LONG_LISTS, self.has_long_lists),
+        ];
+        let missing = all.into_iter().filter(|(_, exists)| !exists);
+        missing.map(|(definition, _)| definition).collect()
+    }
+}
+
+impl Cacheable for ExistingIndexes {
+    fn depends_on(&self, table: Oid) -> bool {
+        table == self.seals
+    }
+}
+
+backend_state! {
+    static BY_TABLE: &'static TriggerCache<ExistingIndexes> = TriggerCache::leak();
+}
+
+impl OwnerIndexes {
+    pub fn of(seals: Oid) -> OwnerIndexes {
+        let existing = BY_TABLE.with(|cache| cache.get(seals, || ExistingIndexes::of(seals)));
+        if existing.has_first_owner && existing.has_second_owner && existing.has_long_lists {
+            OwnerIndexes::ByPosition
+        } else if existing.has_all_lists {
+            OwnerIndexes::OneGin
+        } else {
+            OwnerIndexes::Incomplete
+        }
+    }
+}
+
+/// Creates the indexes that the log's table of seals, which has the OID `seals`, lacks.
+pub fn create(log: &Log, seals: Oid) {
+    for definition in ExistingIndexes::of(seals).missing() {
+        // The GIN index has the same name in every release.
+        let mut name = String::new();
+        if definition == LONG_LISTS {
+            let gin = quote_ident(&format!("{}_person_idx", log.spec.side_tables[0]));
+            name = format!("IF NOT EXISTS {gin}");
+        }
+        query::execute_ddl(&format!("CREATE INDEX {name} ON {} {definition}", log.seal));
+    }
+}
+
+/// Reports the missing indexes of the current user's large logs.
+pub fn findings() -> Vec<Finding> {
+    const IS_LARGE: &str = "SELECT reltuples >= 100000 FROM pg_class WHERE oid = $1";
+    guard::each(access::owned(None), |table| {
+        if !query::is_true(IS_LARGE, &[table.into()]) {
+            return Vec::new();
+        }
+        let Ok(log) = Log::look_up(table) else {
+            return Vec::new();
+        };
+        let Some(seals) = log.sides[0].filter(|_| !log.spec.erasable.is_empty()) else {
+            return Vec::new();
+        };
+
+        let missing = ExistingIndexes::of(seals).missing();
+        let finding = |(number, definition)| {
+            let detail =
+                "each erasure reads all seals, because an index on their owners is missing";
+            let create = format!("CREATE INDEX CONCURRENTLY ON {} {definition}", log.seal);
+            Finding::warning(format!("{} owners {number}", log.seal), detail)
+                .with_fix(Fix::repair("to create it", create))
+        };
+        (1..).zip(missing).map(finding).collect()
+    })
+}
