@@ -8,21 +8,24 @@
 #   create_tenant TENANT LIKES         runs scripts/tenant.sql on server 0, and adds the alias
 #   start_writers TENANT               clients insert likes, and append each acknowledged id to $work/acknowledged
 #   stop_writers                       fails if a client has received an error
-#   move TENANT                        moves it from server 0 to server 1
+#   move TENANT [FROM TO]              moves it, by default from server 0 to server 1
 
+# stop_servers must not remove a directory or end a process whose name was inherited from the environment.
+work='' bouncer_pid=''
 clusters=() servers=() writers=()
 address() { echo "host=${clusters[$1]} dbname=postgres"; }
 quiet_psql() { PGOPTIONS='' "$bin/psql" -qXAt -v ON_ERROR_STOP=1 "$@"; }
 sql() { quiet_psql "${@:2}" "$(address "$1") options=-cclient_min_messages=warning"; }
 through_alias() { quiet_psql -h "$work" -p 6432 "$1"; }
-move() { scripts/move-tenant "$1" "$(address 0)" "$(address 1)" "$console" "$work/aliases.ini"; }
+move() { scripts/move-tenant "$1" "$(address "${2:-0}")" "$(address "${3:-1}")" "$console" "$work/aliases.ini"; }
 
 start_servers() {
     local number
     PATH=$bin:$PATH:/usr/sbin
     command -v pgbouncer >/dev/null || { echo "install pgbouncer" >&2; return 1; }
     work=$(mktemp -d)
-    chmod 777 "$work"
+    # As root, PgBouncer runs under the servers' account, and creates its socket here.
+    [ "$(id -u)" != 0 ] || chown "$(server_account)" "$work"
     for number in 0 1; do
         start_cluster "$bin" wal_level=logical max_replication_slots=100 wal_retrieve_retry_interval=100 "$@"
         clusters+=("$cluster") servers+=("$server_pid")
@@ -53,10 +56,10 @@ INI
 }
 
 stop_servers() {
-    [ -z "${bouncer_pid:-}" ] || kill "$bouncer_pid" || true
+    if [ -n "$bouncer_pid" ] && kill "$bouncer_pid"; then wait "$bouncer_pid" || true; fi
     # stop_cluster also removes the copy of PostgreSQL, which the other server needs until it has stopped.
     for server_pid in "${servers[@]}" ''; do stop_server; done
-    rm -rf "${work:-}"
+    rm -rf "$work"
     for cluster in "${clusters[@]}" ''; do stop_cluster; done
 }
 
