@@ -47,6 +47,7 @@ extension_sql_file!("../sql/extension/finalize.sql", name = "finalize", finalize
 pub extern "C-unwind" fn _PG_init() {
     pg::backtrace::disable();
     pg::unwinding::prepare();
+    pg::transaction::abort_reserve::register();
     settings::register();
     engines::input::quota_settings::register();
     settings::warn_of_misspelled();
