@@ -1,4 +1,4 @@
-//! Runs an INSERT of one row without starting an executor, if the statement and its table are
+//! Repeats an INSERT of one row without starting an executor, if the statement and its table are
 //! [plain](crate::pg::direct::plain): they run only PostgreSQL's built-in code. PostgreSQL plans
 //! the statement, with the table's defaults, and the planned row is compiled once.
 
@@ -35,9 +35,11 @@ struct Compiled {
     row: Option<*mut pg_sys::ProjectionInfo>,
 }
 
-/// An INSERT that can run, since its table is locked and plain.
+/// An INSERT that can run, since its table is open and plain. After an ERROR, the abort releases
+/// what [`Ready::close`] would.
 pub struct Ready<'a> {
     insert: &'a DirectInsert,
+    table: OpenTable,
     compiled: Compiled,
     row: *mut pg_sys::ProjectionInfo,
 }
@@ -60,7 +62,7 @@ impl DirectInsert {
         }
     }
 
-    /// Locks the table and compiles the statement if necessary. Returns `None` if it must run as
+    /// Opens the table and compiles the statement if necessary. Returns `None` if it must run as
     /// SQL, for example so that PostgreSQL reports a missing privilege.
     pub fn ready(&self) -> Option<Ready<'_>> {
         let table = open_table::lock(self.table, self.own_triggers);
@@ -77,6 +79,7 @@ impl DirectInsert {
         };
         Some(Ready {
             insert: self,
+            table: OpenTable::open(compiled.table.clone()),
             compiled,
             row,
         })
@@ -141,16 +144,16 @@ impl DirectInsert {
 }
 
 impl Ready<'_> {
-    /// Inserts the row. The values in `replaced` override those that the statement computes. `read`
+    /// Inserts one row. The values in `replaced` override those that the statement computes. `read`
     /// receives the columns listed in `sent`, in their binary send format.
     pub fn run(
-        self,
+        &self,
         arguments: &[DatumWithOid],
         replaced: impl Iterator<Item = (StoredColumn, pg_sys::Datum)>,
         sent: &[(i16, SendMethod)],
         read: impl FnOnce(SentRow),
     ) {
-        let table = OpenTable::open(self.compiled.table.clone());
+        let table = &self.table;
         let executor = &table.executor;
         // SAFETY: this is ExecProject, which fills the projection's slot, and compares the types of
         // the arguments with the plan's. The caller has read `replaced` and `sent` from the table
@@ -178,8 +181,11 @@ impl Ready<'_> {
             read(row);
             pg_sys::ExecClearTuple(slot);
         });
+    }
 
-        table.close();
+    /// Closes the table. Later commands see the rows.
+    pub fn close(self) {
+        self.table.close();
         self.insert.keep(self.compiled);
     }
 }

@@ -1,5 +1,5 @@
 -- modules: none
--- A session caches a fast path that writes the entry for a single row without SQL. Between inserts
+-- A session caches a fast path that writes entries without SQL. Between inserts
 -- into wallets, the log's indexes, defaults, constraints, triggers and privileges change.
 SET search_path = public, community_core;
 \ir ../../ddl/session.sql
@@ -105,3 +105,26 @@ FROM audit_log WHERE table_name = 'moods';
 
 SELECT test.equal(count(*), (SELECT count(*) FROM wallets)) FROM audit_log WHERE table_name = 'wallets';
 SELECT test.equal(min(detail), NULL) FROM verify_audit();
+
+-- A statement of many rows takes the fast path too, also where a large value needs a query in between. A trigger on a second log
+-- forces the ordinary INSERT, which must write the same entries.
+RESET ROLE;
+CREATE SCHEMA fast;
+CREATE SCHEMA slow;
+CREATE TABLE fast.notes (id int PRIMARY KEY, body text);
+CREATE TABLE slow.notes (LIKE fast.notes INCLUDING ALL);
+SELECT audit_tables(schema => 'fast'), audit_tables(schema => 'slow');
+CREATE TRIGGER other BEFORE UPDATE ON slow_audit.audit_log FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger();
+CREATE FUNCTION appends_of(schema text) RETURNS bigint LANGUAGE plpgsql AS $$
+DECLARE
+    before bigint := coalesce(pg_stat_get_xact_function_calls('community_core.audit_append'::regproc), 0);
+BEGIN
+    EXECUTE format($sql$INSERT INTO %1$I.notes SELECT n, repeat('x', CASE n WHEN 700 THEN 1100000 ELSE n END) FROM generate_series(1, 1100) AS n;
+                        UPDATE %1$I.notes SET body = CASE WHEN id %% 2 = 0 THEN body ELSE 'changed' END;
+                        DELETE FROM %1$I.notes WHERE id > 1000$sql$, schema);
+    RETURN coalesce(pg_stat_get_xact_function_calls('community_core.audit_append'::regproc), 0) - before;
+END $$;
+SELECT test.equal(appends_of('fast'), 0), test.equal(appends_of('slow'), 3);
+SELECT test.equal(count(*), 1750, 'equal entries') FROM fast_audit.audit_log f JOIN slow_audit.audit_log s USING (id)
+WHERE to_jsonb(f) - '{table_schema,happened_at}'::text[] = to_jsonb(s) - '{table_schema,happened_at}'::text[];
+SELECT test.equal(count(*), 0, 'faults') FROM verify_audit('fast_audit.audit_log');

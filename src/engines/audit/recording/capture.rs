@@ -1,5 +1,5 @@
-//! Writes a statement's changes to an audit log. One INSERT, run as the audited table's owner, adds
-//! an entry (a row of the log) for each changed row.
+//! Writes a statement's changes to an audit log. As the audited table's owner, it adds an entry (a
+//! row of the log) for each changed row.
 //!
 //! An entry contains images: the row's audited columns as `jsonb`, before and after the change. A
 //! bulk entry has arrays with the images of many rows. Values that are marked as erasable when the
@@ -27,6 +27,7 @@ use crate::pg::query::{self, Statement};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::argument_rows::with_argument_rows;
 use crate::pg::rows::transition_tables::count_rows;
+use crate::pg::rows::typed_datum;
 use crate::pg::transaction::subtransaction::{attempt, is_about_values};
 use crate::pg::{claims, retention_write};
 use pgrx::PgRelation;
@@ -156,6 +157,12 @@ impl Recorder {
             is_single_row: operation == Operation::Truncate,
             is_retention,
         };
+        let is_bulk = rows > BULK_THRESHOLD && entry_sql.allows_bulk_entries();
+        let is_ordinary = !is_bulk && !is_retention && !variant.is_single_row;
+        if is_ordinary && self.write_each_directly(trigger, user) {
+            return;
+        }
+
         with_argument_rows(&self.inputs.types, |changed| {
             let mut largest = 1;
             self.inputs.each(trigger, is_retention, |inputs, size| {
@@ -170,13 +177,13 @@ impl Recorder {
                 query::connect(|connection| {
                     changed.register(connection, ROWS);
                     let arguments = arguments(user, self.has_non_uuid_actors);
-                    let sql = if rows > BULK_THRESHOLD && entry_sql.allows_bulk_entries() {
+                    let sql = if is_bulk {
                         entry_sql
                             .insert_bulk(variant, (BULK_BYTES / largest).clamp(1, 10_000) as i64)
-                    } else if is_retention || variant.is_single_row {
-                        entry_sql.insert(variant)
-                    } else {
+                    } else if is_ordinary {
                         return connection.for_each(self.insert.sized(rows), &arguments, |_| ());
+                    } else {
+                        entry_sql.insert(variant)
                     };
                     connection.execute(&Statement::like(&sql, &arguments), &arguments)
                 })
@@ -191,11 +198,30 @@ impl Recorder {
             let shared = arguments(user, self.has_non_uuid_actors);
             let inputs: Vec<_> = shared.into_iter().chain(of_row).collect();
             let direct = self.direct.as_ref();
-            if !direct.is_some_and(|entry| entry.write(&self.erasable, &inputs)) {
+            if !direct.is_some_and(|entry| entry.write(&self.erasable, |insert| insert(&inputs))) {
                 with_settings(&[SAFE_SEARCH_PATH], || {
                     query::execute(&self.insert_one, &inputs)
                 });
             }
+        })
+    }
+
+    /// Logs each changed row without an executor. Returns false, and writes nothing, if the log is
+    /// not simple enough for that.
+    fn write_each_directly(&self, trigger: &PgTrigger, user: Option<pgrx::Uuid>) -> bool {
+        let Some(direct) = &self.direct else {
+            return false;
+        };
+        let shared = arguments(user, self.has_non_uuid_actors);
+        direct.write(&self.erasable, |insert| {
+            self.inputs.each(trigger, false, |of_row, _| {
+                let inputs: Vec<_> = shared
+                    .iter()
+                    .map(typed_datum::shared)
+                    .chain(of_row)
+                    .collect();
+                insert(&inputs)
+            })
         })
     }
 

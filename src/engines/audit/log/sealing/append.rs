@@ -1,6 +1,6 @@
 //! Hashes the new rows (entries) of an audit log, and buffers the hashes until they are sealed,
 //! that is, appended to their hash chains at the commit. The log's trigger `audit_append` does this
-//! after an INSERT, and [`DirectEntry`] is a faster path for a single entry.
+//! after an INSERT, and [`DirectEntry`] is a faster path for the entries of audited tables.
 
 use super::{seal, stamps, unsealed};
 use crate::attachment::trigger;
@@ -55,8 +55,8 @@ pub fn seal_rows(
     }
 }
 
-/// Inserts one entry without SPI. It bypasses the log's triggers and does their work itself: it
-/// sets the entry's times and hashes it.
+/// Inserts entries without SPI. It bypasses the log's triggers and does their work itself: it sets
+/// each entry's times and hashes it.
 pub struct DirectEntry {
     log: Oid,
     insert: DirectInsert,
@@ -74,9 +74,13 @@ impl DirectEntry {
         })
     }
 
-    /// Inserts and hashes the entry. Returns false, without writing, if the caller must run an
-    /// ordinary INSERT instead.
-    pub fn write(&self, erasable: &ErasableColumns, arguments: &[DatumWithOid]) -> bool {
+    /// Inserts and hashes an entry for each list of the INSERT's arguments that `each_entry` passes
+    /// on. Returns false, without calling `each_entry`, if the caller must run an ordinary INSERT.
+    pub fn write(
+        &self,
+        erasable: &ErasableColumns,
+        each_entry: impl FnOnce(&mut dyn FnMut(&[DatumWithOid])),
+    ) -> bool {
         let Some(insert) = self.insert.ready() else {
             return false;
         };
@@ -85,14 +89,18 @@ impl DirectEntry {
         // concurrent migration can change its columns.
         let log = Log::open(self.log);
         let Some(columns) = &log.direct else {
+            insert.close();
             return false;
         };
         seal_rows(&log, erasable, |add| {
             with_settings(&[UTF8_CLIENT], || {
-                insert.run(arguments, stamps::values(&log), columns, |row| {
-                    add(LogRow::of(&log, row))
+                each_entry(&mut |arguments| {
+                    insert.run(arguments, stamps::values(&log), columns, |row| {
+                        add(LogRow::of(&log, row))
+                    })
                 })
-            })
+            });
+            insert.close();
         });
         true
     }
