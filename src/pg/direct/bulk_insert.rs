@@ -147,7 +147,7 @@ impl BulkInsert {
             );
 
             for NewRow(row) in rows {
-                self.table.open_partial_indexes(*row);
+                self.table.choose_partial_indexes(*row);
                 pg_sys::ExecInsertIndexTuples(
                     *target,
                     *row,

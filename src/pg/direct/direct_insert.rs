@@ -176,7 +176,7 @@ impl Ready<'_> {
             unguarded::ExecStoreVirtualTuple(slot);
 
             let row = send(slot, sent);
-            table.open_partial_indexes(slot);
+            table.choose_partial_indexes(slot);
             pg_sys::ExecSimpleRelationInsert(executor.target, executor.state, slot);
             read(row);
             pg_sys::ExecClearTuple(slot);

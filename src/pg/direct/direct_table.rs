@@ -168,7 +168,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
             let others = self.layout.added.iter();
             let others = others.map(|(place, name)| (*place, added(*place, name)));
             open_table::fill(new, written.chain(others));
-            self.table.open_partial_indexes(new);
+            self.table.choose_partial_indexes(new);
             self.table.with_triggers(store);
             pg_sys::ExecClearTuple(new);
         });

@@ -93,9 +93,18 @@ pub(in crate::pg) struct Executor {
     /// The `ctid`s of recently updated rows, indexed by a hash of their key. They are only hints:
     /// another row may be stored there by now.
     pub updated: [Cell<Option<pg_sys::ItemPointerData>>; 8],
-    /// Each index, with the addresses of its relcache entry and tuple descriptor when it was last
-    /// open. GIN's cached state points to them, and is discarded if they change.
-    indexes: Vec<(Oid, Cell<Addresses>)>,
+    /// In the order of the arrays of `target`.
+    indexes: Vec<TableIndex>,
+}
+
+struct TableIndex {
+    oid: Oid,
+    /// The addresses of its relcache entry and tuple descriptor when it was last open. GIN's cached
+    /// state points to them, and is discarded if they change.
+    addresses: Cell<Addresses>,
+    /// The predicate of a plain table's partial index, or NULL. Such an index is open only for the
+    /// rows that match, and PostgreSQL does not see its predicate, which it would evaluate again.
+    predicate: *mut pg_sys::ExprState,
 }
 
 type Addresses = (pg_sys::Relation, pg_sys::TupleDesc);
@@ -233,26 +242,26 @@ impl OpenTable {
         }
     }
 
-    /// Opens the partial indexes that the row belongs in. Call this before each write:
-    /// ExecInsertIndexTuples skips a closed index.
+    /// Opens the partial indexes that the row belongs in, and closes the others. This must precede
+    /// each write, because ExecInsertIndexTuples writes exactly the open indexes.
     ///
     /// # Safety
     /// The slot holds a row of the table.
-    pub unsafe fn open_partial_indexes(&self, row: *mut pg_sys::TupleTableSlot) {
-        let Executor { state, target, .. } = self.executor;
+    pub unsafe fn choose_partial_indexes(&self, row: *mut pg_sys::TupleTableSlot) {
+        let executor = &self.executor;
         // SAFETY: the arrays of `target` have an element for each index. Only a plain table has
-        // closed indexes, and it has no trigger that could change the row after this test.
+        // predicates here, and it has no trigger that could change the row after this test.
         unsafe {
-            let context = (*state).es_per_tuple_exprcontext;
+            let context = (*executor.state).es_per_tuple_exprcontext;
             (*context).ecxt_scantuple = row;
-            for i in 0..self.executor.indexes.len() {
-                if (*(*target).ri_IndexRelationDescs.add(i)).is_null()
-                    && pg_sys::ExecQual(
-                        (**(*target).ri_IndexRelationInfo.add(i)).ii_PredicateState,
-                        context,
-                    )
-                {
-                    self.executor.open_index(i);
+            for (i, index) in executor.indexes.iter().enumerate() {
+                if index.predicate.is_null() {
+                    continue;
+                }
+                if !pg_sys::ExecQual(index.predicate, context) {
+                    executor.close_index(i);
+                } else if (*(*executor.target).ri_IndexRelationDescs.add(i)).is_null() {
+                    executor.open_index(i);
                 }
             }
         }
@@ -295,13 +304,8 @@ impl OpenTable {
         // executor holds memory only.
         unsafe {
             if self.is_plain() {
-                // Close the indexes but keep their locks, which are cheaper to release at the
-                // commit.
                 for i in 0..self.executor.indexes.len() {
-                    let index = (*target).ri_IndexRelationDescs.add(i).replace(null_mut());
-                    if !index.is_null() {
-                        pg_sys::index_close(index, pg_sys::NoLock as pg_sys::LOCKMODE);
-                    }
+                    self.executor.close_index(i);
                 }
                 pg_sys::ExecClearTuple(self.executor.found);
                 let idle = &self.described.idle;
@@ -324,7 +328,8 @@ impl Executor {
     /// The relation is an ordinary table, and open for writing.
     unsafe fn new(relation: pg_sys::Relation, is_plain: bool) -> Executor {
         // SAFETY: a result relation with index 0 needs no range table. The slots have a description
-        // of their own, which needs no pin.
+        // of their own, which needs no pin. ExecPrepareQual allocates in the memory of `state`, and
+        // returns NULL for an empty list.
         unsafe {
             let state = pg_sys::CreateExecutorState();
             let caller = pg_sys::MemoryContextSwitchTo((*state).es_query_cxt);
@@ -348,7 +353,17 @@ impl Executor {
 
             let indexes = (0..(*target).ri_NumIndices as usize).map(|i| {
                 let index = *(*target).ri_IndexRelationDescs.add(i);
-                ((*index).rd_id, Cell::new((index, (*index).rd_att)))
+                let info = &mut **(*target).ri_IndexRelationInfo.add(i);
+                let mut predicate = null_mut();
+                if is_plain {
+                    predicate = pg_sys::ExecPrepareQual(info.ii_Predicate, state);
+                    info.ii_Predicate = null_mut();
+                }
+                TableIndex {
+                    oid: (*index).rd_id,
+                    addresses: Cell::new((index, (*index).rd_att)),
+                    predicate,
+                }
             });
             Executor {
                 state,
@@ -361,8 +376,7 @@ impl Executor {
         }
     }
 
-    /// Reopens the indexes of a cached executor. A partial index whose predicate is already
-    /// compiled stays closed until a row matches it.
+    /// Reopens the indexes of a cached executor. A partial index stays closed until a row matches it.
     ///
     /// # Safety
     /// The executor was made for this relation, which is open for writing and has not changed
@@ -371,11 +385,8 @@ impl Executor {
         // SAFETY: the arrays of the target have a place for each index.
         unsafe {
             (*self.target).ri_RelationDesc = relation;
-            for i in 0..self.indexes.len() {
-                if (**(*self.target).ri_IndexRelationInfo.add(i))
-                    .ii_PredicateState
-                    .is_null()
-                {
+            for (i, index) in self.indexes.iter().enumerate() {
+                if index.predicate.is_null() {
                     self.open_index(i);
                 }
             }
@@ -386,15 +397,32 @@ impl Executor {
     /// # Safety
     /// The table is open for writing, and this index is closed.
     unsafe fn open_index(&self, i: usize) {
-        let (oid, before) = &self.indexes[i];
+        let TableIndex { oid, addresses, .. } = &self.indexes[i];
         // SAFETY: the arrays of `target` have an element for each index. GIN's `ii_AmCache` points
         // to the index's relcache entry and tuple descriptor, so it is discarded if either has
         // moved.
         unsafe {
             let index = pg_sys::index_open(*oid, WRITING);
             *(*self.target).ri_IndexRelationDescs.add(i) = index;
-            if before.replace((index, (*index).rd_att)) != before.get() {
+            if addresses.replace((index, (*index).rd_att)) != addresses.get() {
                 (**(*self.target).ri_IndexRelationInfo.add(i)).ii_AmCache = null_mut();
+            }
+        }
+    }
+
+    /// Closes an index if it is open. Keeps its lock, which is cheaper to release at the commit.
+    ///
+    /// # Safety
+    /// `i` is the position of one of the table's indexes.
+    unsafe fn close_index(&self, i: usize) {
+        // SAFETY: the arrays of `target` have an element for each index.
+        unsafe {
+            let index = (*self.target)
+                .ri_IndexRelationDescs
+                .add(i)
+                .replace(null_mut());
+            if !index.is_null() {
+                pg_sys::index_close(index, pg_sys::NoLock as pg_sys::LOCKMODE);
             }
         }
     }
