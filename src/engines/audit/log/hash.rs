@@ -15,50 +15,11 @@ pub const START: Hash = [0; 32];
 
 /// Returns the SHA-256 of the concatenated pieces.
 pub fn sha256(pieces: &[&[u8]]) -> Hash {
-    let mut hasher = BufferedHasher::new();
+    let mut context = Context::new(&SHA256);
     for piece in pieces {
-        hasher.add(piece);
+        context.update(piece);
     }
-    hasher.finish()
-}
-
-/// Collects short pieces before hashing them. Each call of `ring` has a fixed cost, which would
-/// outweigh the hashing of a column's name or length.
-struct BufferedHasher {
-    context: Context,
-    buffer: [u8; 1024],
-    length: usize,
-}
-
-impl BufferedHasher {
-    fn new() -> BufferedHasher {
-        BufferedHasher {
-            context: Context::new(&SHA256),
-            buffer: [0; _],
-            length: 0,
-        }
-    }
-
-    #[inline]
-    fn add(&mut self, piece: &[u8]) {
-        if let Some(room) = self.buffer[self.length..].get_mut(..piece.len()) {
-            room.copy_from_slice(piece);
-            self.length += piece.len();
-        } else {
-            self.flush();
-            self.context.update(piece);
-        }
-    }
-
-    fn flush(&mut self) {
-        self.context.update(&self.buffer[..self.length]);
-        self.length = 0;
-    }
-
-    fn finish(mut self) -> Hash {
-        self.flush();
-        from_bytes(Some(self.context.finish().as_ref()))
-    }
+    from_bytes(Some(context.finish().as_ref()))
 }
 
 /// Returns `sha256(array_send(ARRAY[parts]))`. Each array element is passed as `PIECES` slices,
@@ -71,9 +32,17 @@ pub fn hash_of<'a, const PIECES: usize>(
     hasher.finish()
 }
 
+/// The most bytes that a [`ListHasher`] collects. The list of an ordinary entry is shorter.
+const PENDING_BYTES: usize = 1000;
+
 /// Hashes a list one element at a time, so that the elements need not be in memory together. Their
 /// number must be known in advance.
-pub struct ListHasher(BufferedHasher);
+pub struct ListHasher {
+    context: Context,
+    /// The bytes that are not hashed yet. Each call of `ring` has a fixed cost, which would outweigh
+    /// the hashing of a column's name or length.
+    pending: Vec<u8>,
+}
 
 impl ListHasher {
     pub fn new(count: usize) -> ListHasher {
@@ -81,19 +50,36 @@ impl ListHasher {
         // The header that `array_send` writes: one dimension, no NULLs, the element type, the
         // number of elements, and the lower bound.
         let header = [1, 0, BYTEA, count as u32, 1].map(u32::to_be_bytes);
-        let mut hasher = BufferedHasher::new();
-        hasher.add(header.as_flattened());
-        ListHasher(hasher)
+        let mut pending = Vec::with_capacity(PENDING_BYTES);
+        pending.extend_from_slice(header.as_flattened());
+        ListHasher {
+            context: Context::new(&SHA256),
+            pending,
+        }
     }
 
     pub fn add<const PIECES: usize>(&mut self, part: [&[u8]; PIECES]) {
         let length: usize = part.iter().map(|piece| piece.len()).sum();
-        self.0.add(&(length as u32).to_be_bytes());
-        part.iter().for_each(|piece| self.0.add(piece));
+        let prefix = (length as u32).to_be_bytes();
+        if self.pending.len() + prefix.len() + length <= PENDING_BYTES {
+            self.pending.extend_from_slice(&prefix);
+            for piece in part {
+                self.pending.extend_from_slice(piece);
+            }
+            return;
+        }
+
+        self.context.update(&self.pending);
+        self.pending.clear();
+        self.context.update(&prefix);
+        for piece in part {
+            self.context.update(piece);
+        }
     }
 
-    pub fn finish(self) -> Hash {
-        self.0.finish()
+    pub fn finish(mut self) -> Hash {
+        self.context.update(&self.pending);
+        from_bytes(Some(self.context.finish().as_ref()))
     }
 }
 

@@ -67,13 +67,13 @@ proptest! {
     #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..Default::default() })]
 
     #[test]
-    fn a_hash_is_that_of_the_sent_array_however_its_parts_are_split(parts in vec(vec(any::<u8>(), 0..80), 1..6), split: Index) {
+    fn a_hash_is_that_of_the_sent_array_however_its_parts_are_split(parts in vec(vec(any::<u8>(), 0..700), 1..6), split: Index) {
         let pieces = parts.iter().map(|part| part.split_at(split.index(part.len() + 1)).into());
         prop_assert_eq!(hash::hash_of::<2>(pieces), sent(&parts));
     }
 
     #[test]
-    fn short_and_long_pieces_are_hashed_like_their_concatenation(pieces in vec(vec(any::<u8>(), 0..1500), 0..5)) {
+    fn pieces_are_hashed_like_their_concatenation(pieces in vec(vec(any::<u8>(), 0..150), 0..5)) {
         let slices: Vec<_> = pieces.iter().map(Vec::as_slice).collect();
         prop_assert_eq!(hash::sha256(&slices), Hash::from(Sha256::digest(pieces.concat())));
     }
