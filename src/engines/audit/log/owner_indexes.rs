@@ -1,4 +1,4 @@
-//! Creates and recognizes the indexes with which an erasure finds the seals of one owner. An owner
+//! Creates and searches the indexes with which an erasure finds the seals of one owner. An owner
 //! is a person or an audited row, and `<log>_seal.personal` lists those of an entry:
 //!
 //! `[{"person": "actor:7"}, {"person": "record:12"}, …]`
@@ -13,21 +13,14 @@ use crate::attachment::fix::Fix;
 use crate::attachment::guard;
 use crate::engines::audit::access;
 use crate::pg::catalog::quote_ident;
-use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
-use crate::pg::query::{self, Snapshot};
-use pgrx::pg_sys::Oid;
+use crate::pg::catalog::trigger_cache::{Cacheable, Cached, TriggerCache};
+use crate::pg::query::{self, Snapshot, Statement};
+use pgrx::pg_sys::{Oid, TEXTARRAYOID};
+use std::rc::Rc;
 
-/// The indexes that a table of seals has on its owners.
-pub enum OwnerIndexes {
-    ByPosition,
-    OneGin,
-    /// Some owners are in no index.
-    Incomplete,
-}
-
-/// Finds the seals that list the owner `k.subject` with [`OwnerIndexes::ByPosition`]. Each branch
+/// Finds the seals that list the owner `k.subject` with the indexes of a new log. Each branch
 /// repeats the predicate of its index, which the planner could otherwise not use.
-pub const LOOKUP_BY_POSITION: &str = "
+const LOOKUP_BY_POSITION: &str = "
 SELECT chain, sequence, entry FROM <seal>
 WHERE personal IS NOT NULL AND jsonb_typeof(personal -> 2) = 'object' IS NOT TRUE
   AND hashtext(personal -> 0 ->> 'person') = hashtext(k.subject) AND personal -> 0 ->> 'person' = k.subject
@@ -38,10 +31,16 @@ UNION ALL SELECT chain, sequence, entry FROM <seal>
 WHERE personal IS NOT NULL AND jsonb_typeof(personal -> 2) = 'object'
   AND jsonb_path_query_array(personal, '$[*].person') ? k.subject";
 
-/// Finds the seals that list the owner `k.subject` with [`OwnerIndexes::OneGin`].
-pub const LOOKUP_IN_ONE_GIN: &str = "
+/// Finds the seals that list the owner `k.subject` with the GIN index of an older log.
+const LOOKUP_IN_ONE_GIN: &str = "
 SELECT chain, sequence, entry FROM <seal>
 WHERE personal IS NOT NULL AND jsonb_path_query_array(personal, '$[*].person') ? k.subject";
+
+/// Finds the seals that list one of the owners $1 in a single scan, if an index is missing.
+const SCAN: &str = "
+SELECT s.chain, s.sequence, s.entry::text, k.subject
+FROM <seal> s, jsonb_array_elements_text(jsonb_path_query_array(s.personal, '$[*].person')) k (subject)
+WHERE k.subject = ANY ($1)";
 
 // The B-trees index a hash, because an owner's name can be too long for a B-tree.
 const FIRST_OWNER: &str = "(hashtext(personal -> 0 ->> 'person')) \
@@ -63,7 +62,6 @@ WHERE indrelid = $1 AND indisvalid";
 
 #[derive(Default)]
 struct ExistingIndexes {
-    seals: Oid,
     has_first_owner: bool,
     has_second_owner: bool,
     has_long_lists: bool,
@@ -73,7 +71,6 @@ struct ExistingIndexes {
 impl ExistingIndexes {
     fn of(seals: Oid) -> ExistingIndexes {
         let read = |row: &query::Record| ExistingIndexes {
-            seals,
             has_first_owner: row.required(1),
             has_second_owner: row.required(2),
             has_long_lists: row.required(3),
@@ -98,26 +95,51 @@ impl ExistingIndexes {
     }
 }
 
-impl Cacheable for ExistingIndexes {
+/// The prepared query that finds the seals of the owners $1. It returns each seal's chain, sequence
+/// number and entry, and the owner.
+pub struct OwnerSearch {
+    seals: Oid,
+    pub statement: Statement,
+}
+
+impl Cacheable for OwnerSearch {
     fn depends_on(&self, table: Oid) -> bool {
         table == self.seals
     }
 }
 
 backend_state! {
-    static BY_TABLE: &'static TriggerCache<ExistingIndexes> = TriggerCache::leak();
+    static SEARCHES: &'static TriggerCache<OwnerSearch> = TriggerCache::leak();
 }
 
-impl OwnerIndexes {
-    pub fn of(seals: Oid) -> OwnerIndexes {
-        let existing = BY_TABLE.with(|cache| cache.get(seals, || ExistingIndexes::of(seals)));
-        if existing.has_first_owner && existing.has_second_owner && existing.has_long_lists {
-            OwnerIndexes::ByPosition
-        } else if existing.has_all_lists {
-            OwnerIndexes::OneGin
-        } else {
-            OwnerIndexes::Incomplete
-        }
+impl OwnerSearch {
+    /// Returns the query that suits the log's indexes.
+    pub fn of(log: &Log) -> Rc<Cached<OwnerSearch>> {
+        let [seals, _] = log.side_tables();
+        SEARCHES.with(|searches| searches.get(seals, || OwnerSearch::new(log, seals)))
+    }
+
+    fn new(log: &Log, seals: Oid) -> OwnerSearch {
+        // Look up each owner separately. The operator `?|` would compare each seal with all owners.
+        let for_each_owner = |lookup| {
+            format!(
+                "SELECT s.chain, s.sequence, s.entry::text, k.subject FROM unnest($1) k (subject), LATERAL ({lookup} OFFSET 0) s"
+            )
+        };
+        let existing = ExistingIndexes::of(seals);
+        let sql =
+            if existing.has_first_owner && existing.has_second_owner && existing.has_long_lists {
+                for_each_owner(LOOKUP_BY_POSITION)
+            } else if existing.has_all_lists {
+                for_each_owner(LOOKUP_IN_ONE_GIN)
+            } else {
+                SCAN.to_owned()
+            };
+
+        // The plan is kept while the table grows, so it must use the indexes of a small table too.
+        let statement = Statement::new(log.sql(&sql), &[TEXTARRAYOID])
+            .planned_under(vec![(c"enable_seqscan", "off")]);
+        OwnerSearch { seals, statement }
     }
 }
 

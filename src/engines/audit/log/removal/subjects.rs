@@ -3,29 +3,14 @@
 //!
 //! A subject is the owner of logged values: a person (a uuid or `actor:7`) or a row of an audited
 //! table (`record:12`). A seal is an entry's hash record in `<log>_seal`. Its column `personal`
-//! lists the entry's subjects, and [`owner_indexes`] finds them there.
+//! lists the entry's subjects, and [`OwnerSearch`] finds them there.
 
 use crate::engines::audit::log::Log;
-use crate::engines::audit::log::owner_indexes::{self, OwnerIndexes};
+use crate::engines::audit::log::owner_indexes::OwnerSearch;
 use crate::engines::audit::log::personal::Secret;
 use crate::pg::limited::MemoryGrowth;
 use crate::pg::query::{self, Snapshot};
 use std::collections::{BTreeMap, BTreeSet};
-
-/// Returns SQL that finds the seals that list one of the subjects $1, by running `lookup` for each
-/// subject. The operator `?|` would compare each seal with all subjects.
-fn probe_each(lookup: &str) -> String {
-    format!(
-        "SELECT s.chain, s.sequence, s.entry::text, k.subject FROM unnest($1) k (subject), LATERAL ({lookup} OFFSET 0) s"
-    )
-}
-
-/// Finds the seals that list one of the subjects $1 in a single scan. Used if an index on the
-/// owners is missing.
-const SCAN: &str = "
-SELECT s.chain, s.sequence, s.entry::text, k.subject
-FROM <seal> s, jsonb_array_elements_text(jsonb_path_query_array(s.personal, '$[*].person')) k (subject)
-WHERE k.subject = ANY ($1)";
 
 /// Flushes the pending list of the GIN index on the table of seals $1.
 const FLUSH_PENDING_LIST: &str = "
@@ -87,19 +72,15 @@ impl ErasureSubjects<'_> {
     /// table's row with the same key, so filter them with [`Self::includes`] before erasing.
     pub fn seals(&self, log: &Log) -> BTreeSet<FoundSeal> {
         let names = self.names();
-        let [seals, _] = log.side_tables();
         if names.len() > FEW_PROBES {
+            let [seals, _] = log.side_tables();
             query::values::<i64>(FLUSH_PENDING_LIST, &[seals.into()]);
         }
 
-        let sql = log.sql(&match OwnerIndexes::of(seals) {
-            OwnerIndexes::ByPosition => probe_each(owner_indexes::LOOKUP_BY_POSITION),
-            OwnerIndexes::OneGin => probe_each(owner_indexes::LOOKUP_IN_ONE_GIN),
-            OwnerIndexes::Incomplete => SCAN.to_owned(),
-        });
+        let search = OwnerSearch::of(log);
         let mut found = BTreeSet::new();
         let mut growth = MemoryGrowth::default();
-        query::for_each(&sql, &[names.into()], |row| {
+        query::for_each(&search.statement, &[names.into()], |row| {
             growth.add(256);
             found.insert(FoundSeal {
                 chain: row.required(1),
