@@ -2,6 +2,7 @@
 //! prepared statements. If `posts.like_count` counts `likes`, then `likes` is the child table and
 //! `posts` is the parent table.
 
+use super::queries::changes::row_names;
 use super::registry::{has_start_trigger, rollups_of};
 use super::resolve::{find_table, groups, is_partition};
 use super::spec::Rollups;
@@ -25,6 +26,8 @@ backend_state! {
 pub struct ChildPlan {
     pub child: Oid,
     pub owner: Oid,
+    /// The names under which SQL reads the old and the new rows.
+    pub row_names: [String; 2],
     /// False if the child table's BEFORE STATEMENT trigger is missing or disabled, so that nested
     /// statements cannot be detected.
     pub has_start_trigger: bool,
@@ -97,6 +100,7 @@ impl ChildPlan {
         let mut plan = ChildPlan {
             child: child.oid(),
             owner,
+            row_names: row_names(child.oid()),
             has_start_trigger: has_start_trigger(child.oid()),
             targets: Vec::new(),
             tables: vec![child.oid()],

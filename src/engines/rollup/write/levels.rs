@@ -15,7 +15,7 @@
 
 use super::target::ParentTarget;
 use crate::engines::rollup::plan::{self, ChildPlan};
-use crate::engines::rollup::queries::changes::{new_parents_name, row_names};
+use crate::engines::rollup::queries::changes::new_parents_name;
 use crate::engines::rollup::registry::rollups_of;
 use crate::engines::rollup::repair::recount::{mark_recounted, was_recounted};
 use crate::engines::rollup::resolve::find_table;
@@ -388,13 +388,13 @@ impl ChildRows<'_> {
     /// Makes the rows readable by name in SPI queries, like a trigger's transition tables.
     fn register_rows(&self, connection: &Connection) {
         let child = self.plan.child;
-        let [old_name, new_name] = row_names(child);
+        let [old_name, new_name] = &self.plan.row_names;
 
         if let Some(rows) = &self.changes.old {
-            rows.register(connection, &old_name);
+            rows.register(connection, old_name);
         }
         if let Some(rows) = &self.changes.new {
-            rows.register(connection, &new_name);
+            rows.register(connection, new_name);
         }
         for new_parents in &self.changes.others {
             new_parents.register(
