@@ -202,6 +202,29 @@ SELECT community_core.audit_tables(schema => 'choir');
 SELECT community_core.create_bracket_view('choir.rates', 'choir.tutors', 'id', 'rate', 'shares', '{30,40,50}', '{city}');
 UPDATE choir.tutors SET shares = false WHERE id = 1;
 
+-- A copied value, a rollup with a doubt, and answers of declare_rows.
+CREATE SCHEMA library;
+CREATE TABLE library.readers (id int PRIMARY KEY, name text, loans int NOT NULL DEFAULT 0);
+CREATE TABLE library.books (id int PRIMARY KEY, deleted_at timestamptz);
+CREATE TABLE library.loans (id int PRIMARY KEY, book_id int NOT NULL REFERENCES library.books, is_live boolean,
+    reader_id int NOT NULL REFERENCES library.readers ON DELETE CASCADE, clerk_id int REFERENCES library.readers ON DELETE SET NULL);
+CREATE INDEX ON library.loans (book_id);
+CREATE TABLE library.reminders (id int PRIMARY KEY, loan_id int NOT NULL REFERENCES library.loans ON DELETE CASCADE, body text);
+INSERT INTO library.books VALUES (1, NULL), (2, '2020-01-01');
+SELECT community_core.audit_tables(schema => 'library');
+SELECT community_core.declare_people('library.readers');
+SELECT community_core.declare_rows('library.loans', 'reader_id', 'own'), community_core.declare_rows('library.loans', 'clerk_id', 'no'),
+       community_core.declare_rows('library.reminders', 'loan_id', 'shared');
+SELECT community_core.create_rollup('library.loans', 'is_live', 'max(deleted_at IS NULL)', 'library.books', '{id}', '{book_id}');
+INSERT INTO library.readers SELECT n, 'Reader ' || n, 50 FROM generate_series(1, 3) AS n;
+INSERT INTO library.loans (id, book_id, reader_id, clerk_id) SELECT n, 1 + n % 2, n, 3 FROM generate_series(1, 3) AS n;
+INSERT INTO library.reminders SELECT id, id, 'Overdue' FROM library.loans;
+SELECT community_core.create_rollup('library.readers', 'loans', 'count(*)', 'library.loans', '{reader_id}');
+
+-- An erasure that waits, so that the deletion can still be reverted.
+SELECT community_core.set_option('library_audit.audit_log', 'erase_after', '28 days');
+DELETE FROM library.readers WHERE id = 1;
+
 -- A founder who has deleted her profile.
 DELETE FROM founders.community_profiles WHERE user_id = '00000000-0000-4000-8000-000000000002';
 
@@ -215,6 +238,9 @@ BEGIN
     ASSERT EXISTS (SELECT FROM community_state.former_link WHERE link ? 'is_forgotten'), 'no forgotten link is stored';
     ASSERT EXISTS (SELECT FROM community_state.erasure WHERE keys @? '$[*].stamp'), 'no erasure has its time and table';
     ASSERT EXISTS (SELECT FROM community_state.daily_check WHERE name = 'analyze_log'), 'no run of analyze_log is stored';
+    ASSERT EXISTS (TABLE community_state.waiting_erasure), 'no waiting erasure is stored';
+    ASSERT EXISTS (SELECT FROM community_core.status() WHERE check_name = 'rollup_doubt'), 'no doubt is stored';
+    ASSERT to_regclass('library_audit.audit_log_seal_hashtext_idx') IS NOT NULL, 'no log has B-trees on its owners';
 END $$;
 
 CREATE TABLE public.kept_checkpoint AS SELECT community_core.audit_checkpoint() AS checkpoint;
