@@ -209,6 +209,7 @@ CREATE TABLE library.books (id int PRIMARY KEY, deleted_at timestamptz);
 CREATE TABLE library.loans (id int PRIMARY KEY, book_id int NOT NULL REFERENCES library.books, is_live boolean,
     reader_id int NOT NULL REFERENCES library.readers ON DELETE CASCADE, clerk_id int REFERENCES library.readers ON DELETE SET NULL);
 CREATE INDEX ON library.loans (book_id);
+CREATE INDEX ON library.loans (reader_id);
 CREATE TABLE library.reminders (id int PRIMARY KEY, loan_id int NOT NULL REFERENCES library.loans ON DELETE CASCADE, body text);
 INSERT INTO library.books VALUES (1, NULL), (2, '2020-01-01');
 SELECT community_core.audit_tables(schema => 'library');
