@@ -212,7 +212,10 @@ pub fn secrets(
         let own = all().filter(|(column, value)| {
             value.is_some() && erasable.record_values.contains(&column.name)
         });
-        secrets.extend(own.map(|(column, _)| Secret::new(&column.name, false, record(&key))));
+        let owner = record(&key);
+        for (column, _) in own {
+            secrets.push(Secret::new(&column.name, false, owner.clone()));
+        }
     }
     secrets
 }
