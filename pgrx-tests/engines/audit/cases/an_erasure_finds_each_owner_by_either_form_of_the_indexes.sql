@@ -35,7 +35,9 @@ WHERE indrelid = 'events_seal'::regclass AND indexprs IS NOT NULL;
 CREATE VIEW hints AS SELECT hint FROM status() WHERE check_name = 'index' AND object ~ 'events_seal';
 UPDATE pg_class SET reltuples = 200000 WHERE oid = 'events'::regclass;
 
-SELECT test.equal(array_agg(amname ORDER BY amname), '{btree,btree,gin}') FROM owner_indexes;
+-- The guide's conversion relies on these names to skip the indexes of a new log.
+SELECT test.equal(string_agg(name || ' ' || amname, ', ' ORDER BY name::text),
+                  'events_seal_hashtext_idx btree, events_seal_hashtext_idx1 btree, events_seal_person_idx gin') FROM owner_indexes;
 SELECT test.holds(n < 700, format('a new log without statistics: %s', n)) FROM erase_from(1) AS n;
 ANALYZE events_seal;
 SELECT test.holds(n < 700, format('a new log with statistics: %s', n)) FROM erase_from(4) AS n;

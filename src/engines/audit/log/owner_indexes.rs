@@ -80,18 +80,18 @@ impl ExistingIndexes {
         rows.pop().unwrap_or_default()
     }
 
-    /// Returns the definitions of the indexes without which an erasure reads all seals.
-    fn missing(&self) -> Vec<&'static str> {
+    /// Returns the title and definition of each index without which an erasure reads all seals.
+    fn missing(&self) -> Vec<(&'static str, &'static str)> {
         if self.has_all_lists {
             return Vec::new();
         }
         let all = [
-            (FIRST_OWNER, self.has_first_owner),
-            (SECOND_OWNER, self.has_second_owner),
-            (LONG_LISTS, self.has_long_lists),
+            (("first owners", FIRST_OWNER), self.has_first_owner),
+            (("second owners", SECOND_OWNER), self.has_second_owner),
+            (("further owners", LONG_LISTS), self.has_long_lists),
         ];
         let missing = all.into_iter().filter(|(_, exists)| !exists);
-        missing.map(|(definition, _)| definition).collect()
+        missing.map(|(index, _)| index).collect()
     }
 }
 
@@ -145,7 +145,7 @@ impl OwnerSearch {
 
 /// Creates the indexes that the log's table of seals, which has the OID `seals`, lacks.
 pub fn create(log: &Log, seals: Oid) {
-    for definition in ExistingIndexes::of(seals).missing() {
+    for (_, definition) in ExistingIndexes::of(seals).missing() {
         // The GIN index has the same name in every release.
         let mut name = String::new();
         if definition == LONG_LISTS {
@@ -171,13 +171,14 @@ pub fn findings() -> Vec<Finding> {
         };
 
         let missing = ExistingIndexes::of(seals).missing();
-        let finding = |(number, definition)| {
-            let detail =
-                "each erasure reads all seals, because an index on their owners is missing";
+        let finding = |(title, definition)| {
+            let detail = format!(
+                "each erasure reads all seals, because the index on their {title} is missing"
+            );
             let create = format!("CREATE INDEX CONCURRENTLY ON {} {definition}", log.seal);
-            Finding::warning(format!("{} owners {number}", log.seal), detail)
+            Finding::warning(format!("{} {title}", log.seal), detail)
                 .with_fix(Fix::repair("to create it", create))
         };
-        (1..).zip(missing).map(finding).collect()
+        missing.into_iter().map(finding).collect()
     })
 }
