@@ -1,11 +1,10 @@
 //! Tells a trigger where the statement that fired it comes from.
 
-use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::rows::varlena_bytes;
 use crate::pg::unguarded;
 use crate::pg::{catalog, owner_rights};
 use pgrx::{IntoDatum, pg_sys};
-use std::ffi::{CStr, CString};
+use std::ffi::CStr;
 
 /// Checks whether `owner` or `service_role` is restoring a dump. A dump turns off
 /// `check_function_bodies` and `row_security`. One made with `--enable-row-security` is not
@@ -36,32 +35,17 @@ pub fn role() -> ServerText {
     name_of(unsafe { unguarded::GetOuterUserId() })
 }
 
-/// Is empty for a role that was dropped.
-struct RoleName(CString);
-
-impl Cacheable for RoleName {
-    /// It depends on no table. Every change of a role empties the whole cache.
-    fn depends_on(&self, _table: pg_sys::Oid) -> bool {
-        false
-    }
-}
-
-backend_state! {
-    /// Each audit entry has two role names.
-    static NAMES: &'static TriggerCache<RoleName> = TriggerCache::leak();
-}
-
 fn name_of(role: pg_sys::Oid) -> ServerText {
     // SAFETY: with `noerr`, the lookup returns a palloc'ed NUL-terminated name, or NULL for a role
     // that was dropped.
-    let look_up = || unsafe {
+    ServerText::new(unsafe {
         let name = pg_sys::GetUserNameFromId(role, true);
         if name.is_null() {
-            return RoleName(CString::default());
+            c""
+        } else {
+            CStr::from_ptr(name)
         }
-        RoleName(CStr::from_ptr(name).to_owned())
-    };
-    ServerText::new(&NAMES.with(|names| names.get(role, look_up)).0)
+    })
 }
 
 /// A `text` in the current memory context.

@@ -128,15 +128,3 @@ SELECT test.equal(appends_of('fast'), 0), test.equal(appends_of('slow'), 3);
 SELECT test.equal(count(*), 1750, 'equal entries') FROM fast_audit.audit_log f JOIN slow_audit.audit_log s USING (id)
 WHERE to_jsonb(f) - '{table_schema,happened_at}'::text[] = to_jsonb(s) - '{table_schema,happened_at}'::text[];
 SELECT test.equal(count(*), 0, 'faults') FROM verify_audit('fast_audit.audit_log');
-
--- The session caches the names of roles.
-BEGIN;
-CREATE ROLE before_rename SUPERUSER;
-SET LOCAL ROLE before_rename;
-INSERT INTO fast.notes VALUES (-1);
-RESET ROLE;
-ALTER ROLE before_rename RENAME TO after_rename;
-SET LOCAL ROLE after_rename;
-INSERT INTO fast.notes VALUES (-2);
-SELECT test.equal(array_agg(role ORDER BY id), '{before_rename,after_rename}') FROM fast_audit.audit_log WHERE record_id IN ('-1', '-2');
-ROLLBACK;
