@@ -1,26 +1,24 @@
 //! Encodes a batch of unsealed items for the temporary file of [`super::unsealed`]. Only the
 //! transaction that wrote the file reads it, so the format can change in any release.
 
-use super::unsealed::Item;
 use crate::engines::audit::log::personal::{Salt, Secret};
 use crate::error;
 use pgrx::pg_sys::TransactionId;
-use serde::{Deserialize, Deserializer, Serializer};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::rc::Rc;
 
-/// An item, with the subtransaction that added it.
-pub type TaggedItem = (TransactionId, Rc<Item>);
-
-pub fn encode(batch: &[TaggedItem]) -> Vec<u8> {
-    let items: Vec<(u32, &Item)> = batch
+/// Each item comes with the subtransaction that added it.
+pub fn encode<T: Serialize>(batch: &[(TransactionId, Rc<T>)]) -> Vec<u8> {
+    let items: Vec<(u32, &T)> = batch
         .iter()
         .map(|(by, item)| (by.into_inner(), &**item))
         .collect();
     postcard::to_stdvec(&items).unwrap_or_else(|_| unreachable!("each list has a known length"))
 }
 
-pub fn decode(bytes: &[u8]) -> Vec<TaggedItem> {
-    let Ok(items) = postcard::from_bytes::<Vec<(u32, Item)>>(bytes) else {
+pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Vec<(TransactionId, Rc<T>)> {
+    let Ok(items) = postcard::from_bytes::<Vec<(u32, T)>>(bytes) else {
         error::raise(error::audit::unreadable_spool());
     };
     items
