@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Counts the bytes and instructions of the four main features. Unlike times, these are repeatable on
-# a busy machine. One client runs prepared statements. Instructions exclude the rounds of SHA-256,
-# whose cost depends on the processor. The alternatives are those of audit_tables.sh, counter.sh and
-# pair.sh.
+# a busy machine. One client runs prepared statements. callgrind hides the processor's SHA
+# instructions, so hashing costs less on most servers than it does here. The alternatives are those
+# of audit_tables.sh, counter.sh and pair.sh.
 # usage: benches/costs.sh        PG_CONFIG says which PostgreSQL; PROFILES names a folder that gets callgrind's profiles
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -33,22 +33,27 @@ update="\\set id random(1, $rows)
 UPDATE accounts SET cents = cents + 1 WHERE id = :id AND ($set_context) IS NOT NULL;"
 
 # store SIDE LOG_SCHEMA: measures the disk space of an entry, and the WAL of its transaction.
+# The updates come from 1,000 users, because an index on the actors compresses the entries of a single one.
 store() {
-    local start
+    local start set_user="set_config('request.jwt.claims', json_build_object('sub', md5(:user::text)::uuid)::text, true)"
+    local script="\\set user random(1, 1000)"$'\n'"${update%;} AND (SELECT $set_user) IS NOT NULL"
     start=$(sql -c 'SELECT pg_current_wal_insert_lsn()')
-    in_schema "$1_narrow" "$bin/pgbench" -n -M prepared -t $rows --random-seed=1 -f - <<<"$update" >/dev/null 2>&1
+    in_schema "$1_narrow" "$bin/pgbench" -n -M prepared -t $rows --random-seed=1 -f - <<<"$script" >/dev/null 2>&1
     sql -c "SELECT (pg_current_wal_insert_lsn() - '$start') / $rows" >"$cluster/wal.$1"
     sql -c "SELECT bytes_of_log('$2') / count(*) FROM $2.audit_log" >"$cluster/disk.$1"
 }
-# count WORK SIDE LINE ...: counts the instructions of a script for pgbench, in the schema SIDE_WORK.
+# count_runs RUNS PROTOCOL UNCOUNTED WORK SIDE LINE ...: counts the instructions of a script for pgbench, in the schema SIDE_WORK.
+count_runs() {
+    printf '%s\n' '\set turn :turn + 1' "${@:6}" >"$cluster/script.sql"
+    in_schema "$5_$4" instructions_each "$cluster/script.sql" "$1" "$2" "$3" >"$cluster/$4.$5"
+    [ -z "${PROFILES:-}" ] || install -D -m 644 "$cluster/profile" "$PROFILES/$4.$5"
+}
+# count WORK SIDE LINE ...
 count() {
-    # The GIN index of the seals merges its pending list about every 800 entries, so the runs cover whole cycles.
+    # The audit logs get more runs, so that the page splits of their indexes average out.
     local runs=200
     [[ $1 != narrow && $1 != tpcb ]] || runs=800
-    printf '%s\n' '\set turn :turn + 1' "${@:3}" >"$cluster/script.sql"
-    in_schema "$2_$1" instructions_each "$cluster/script.sql" $runs prepared 200 >/dev/null
-    instructions_without_sha $runs >"$cluster/$1.$2"
-    [ -z "${PROFILES:-}" ] || install -D -m 644 "$cluster/profile" "$PROFILES/$1.$2"
+    count_runs $runs prepared 200 "$@"
 }
 # row WORK RIVAL UNIT FILE MUST
 row() { report_rounds costs "$1" "$2" "$3" "$cluster/$4.ours" "$cluster/$4.plain" "<= $5" || failed=1; }
@@ -57,15 +62,35 @@ report_heading
 store plain plain_narrow
 store ours ours_narrow_audit
 row 'entry of 3 columns on disk' 'plain log' bytes disk 2.15
-row 'WAL of an update of 3 columns' 'plain log' bytes wal 2.45
+row 'WAL of an update of 3 columns' 'plain log' bytes wal 2.0
 
 start_counting
 for side in plain ours; do
     count narrow $side "$update"
     count tpcb $side "$("$bin/pgbench" --show-script tpcb-like 2>&1 | sed "s/:scale/1/; s/^BEGIN;/&\n$set_context;/")"
 done
-row 'update of 3 columns' 'plain log' 'k instructions' narrow 1.16
-row 'TPC-B' 'plain log' 'k instructions' tpcb 1.04
+row 'update of 3 columns' 'plain log' 'k instructions' narrow 1.30
+row 'TPC-B' 'plain log' 'k instructions' tpcb 1.23
+
+# The first file fills the caches. The second is so large that nearly all hashes spill to a temporary file.
+copied=5200
+seq -f "%.0f	new customer	0" 1 10 >"$cluster/rows1"
+seq -f "%.0f	new customer	0" 11 $((10 + copied)) >"$cluster/rows2"
+for side in plain ours; do
+    count_runs 1 simple 1 copy $side 'BEGIN;' "$set_context;" "COPY accounts FROM '$cluster/rows:turn';" 'COMMIT;'
+    awk -v rows=$copied '{ print $1 / rows }' "$cluster/copy.$side" >"$cluster/copied_row.$side"
+done
+row 'row of a COPY' 'plain log' 'k instructions' copied_row 1.41
+
+# callgrind counts one process, so no parallel worker may help.
+serial='SET max_parallel_workers_per_gather = 0;'
+count_runs 1 simple 1 actors ours "$serial" "SELECT count(*) FROM community_core.verify_audit('ours_actors_audit.audit_log');"
+count_runs 1 simple 1 actors plain "$serial" "SELECT count(sha256(convert_to(l::text, 'UTF8'))) FROM audit_log l;"
+row 'verification of 1,000 entries' 'hashing the plain log' 'k instructions' actors 4.22
+
+count_runs 40 prepared 10 actors ours "SELECT community_core.erase_audit_actor(:turn::text, 'ours_actors_audit.audit_log');"
+count_runs 40 prepared 10 actors plain 'UPDATE audit_log SET actor_id = NULL, context = NULL WHERE actor_id = :turn::text;'
+row 'erasure of an actor from 20 entries' 'an UPDATE of the plain log' 'k instructions' actors 4.54
 
 # The audit guide's recipe for an IP address or a reason, applied to the same log.
 mv "$cluster/narrow.ours" "$cluster/without_details"
@@ -116,6 +141,8 @@ done
     { echo 'costs: broken_guarantees() misjudges the simple row trigger' >&2; exit 2; }
 is_correct="SELECT (SELECT count(*) FROM ours_pair.matches) = (SELECT count(*) FROM plain_pair.matches)
                    AND EXISTS (SELECT FROM ours_narrow_audit.audit_log WHERE details ~ 'Refund')
+                   AND (SELECT count(*) FROM ours_copy_audit.audit_log) = 10 + $copied
+                   AND NOT EXISTS (SELECT FROM ours_actors_audit.audit_log WHERE actor_id IS NOT NULL)
                    AND NOT EXISTS (SELECT FROM community_core.verify_audit())"
-[ "$(sql -c "$is_correct")" = t ] || { echo 'costs: matches or details are missing, or a log does not verify' >&2; exit 2; }
+[ "$(sql -c "$is_correct")" = t ] || { echo 'costs: matches, details, entries or erasures are missing, or a log does not verify' >&2; exit 2; }
 exit "$failed"

@@ -24,12 +24,3 @@ instructions_each() {
     awk -v runs=$((runs * ${5:-1})) '$1 == "totals:" { sum += $2 } END { print sum / runs / 1000 }' "${profiles[@]}"
     mv "${profiles[0]}" "$cluster/profile"
 }
-
-# instructions_without_sha RUNS: prints the last result of instructions_each for one client, less the rounds of SHA-256.
-instructions_without_sha() {
-    awk -v runs="$1" '
-        /^fn=/ { is_sha = /sha2.*compress/ }
-        /^calls=/ { getline; next }
-        is_sha && /^[0-9+*-]/ { sha += $2 }
-        $1 == "totals:" { print ($2 - sha) / runs / 1000 }' "$cluster/profile"
-}

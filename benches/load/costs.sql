@@ -13,6 +13,17 @@ VACUUM ANALYZE;
 
 CALL make_accounts('narrow', :rows);
 CALL record_both('tpcb');
+CALL make_accounts('copy', 0);
+
+-- Each of 50 actors changes 20 rows. The plain log gets the index that its erasures need.
+CALL make_accounts('actors', 1000);
+CREATE INDEX ON plain_actors.audit_log (actor_id);
+SELECT format($$SET request.jwt.claims = '{"sub": "%s"}'$$, actor), format($$SET community_core.audit_context = 'request %s'$$, actor),
+       format('UPDATE %s_actors.accounts SET cents = 1 WHERE id %% 50 + 1 = %s', side, actor)
+FROM unnest('{plain,ours}'::text[]) AS side, generate_series(1, 50) AS actor \gexec
+RESET request.jwt.claims;
+RESET community_core.audit_context;
+VACUUM ANALYZE plain_actors.audit_log, ours_actors_audit.audit_log, ours_actors_audit.audit_log_seal;
 
 \set schema plain_pair
 \ir everyday_tables.sql
