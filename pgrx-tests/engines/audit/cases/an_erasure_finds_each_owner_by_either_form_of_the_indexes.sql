@@ -4,10 +4,6 @@ SET search_path = public, community_core;
 CREATE TABLE events (id int PRIMARY KEY, a uuid, b uuid, c uuid, d uuid) WITH (autovacuum_enabled = off);
 SELECT create_audit_log('events', erasable => '{a,b,c,d}');
 CREATE FUNCTION someone() RETURNS uuid LANGUAGE sql RETURN CASE WHEN random() < 0.6 THEN test.id(1 + floor(random() * 60)::int) END;
-SELECT setseed(0.144);
-INSERT INTO events SELECT n, someone(), someone(), someone(), someone() FROM generate_series(1, 1000) AS n;
-SELECT set_option('events', 'compact_seals', 'on');
-INSERT INTO events SELECT n, someone(), someone(), someone(), someone() FROM generate_series(1001, 2000) AS n;
 
 CREATE VIEW seals_read AS
 SELECT sum(pg_stat_get_xact_tuples_returned(oid)) AS n FROM pg_class
@@ -33,6 +29,15 @@ CREATE VIEW owner_indexes AS
 SELECT indexrelid::regclass AS name, amname::text FROM pg_index JOIN pg_class c ON c.oid = indexrelid JOIN pg_am m ON m.oid = relam
 WHERE indrelid = 'events_seal'::regclass AND indexprs IS NOT NULL;
 CREATE VIEW hints AS SELECT hint FROM status() WHERE check_name = 'index' AND object ~ 'events_seal';
+
+-- The first erasure plans its search while the log is still empty, and the session keeps that plan.
+SELECT set_option('events', 'compact_seals', 'on');
+SELECT erase_audit_subject(test.id(1));
+SELECT setseed(0.144);
+INSERT INTO events SELECT n, someone(), someone(), someone(), someone() FROM generate_series(1, 1000) AS n;
+SELECT test.holds(n < 400, format('a log that has grown: %s', n)) FROM erase_from(20) AS n;
+SELECT set_option('events', 'compact_seals', 'off');
+INSERT INTO events SELECT n, someone(), someone(), someone(), someone() FROM generate_series(1001, 2000) AS n;
 UPDATE pg_class SET reltuples = 200000 WHERE oid = 'events'::regclass;
 
 -- The guide's conversion relies on these names to skip the indexes of a new log.

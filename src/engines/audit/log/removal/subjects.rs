@@ -77,10 +77,13 @@ impl ErasureSubjects<'_> {
             query::values::<i64>(FLUSH_PENDING_LIST, &[seals.into()]);
         }
 
+        // A plan that was made for one subject in a nearly empty log may read a whole index, which
+        // must not be repeated for each of many subjects.
         let search = OwnerSearch::of(log);
+        let statement = search.statement.sized(names.len() as i64);
         let mut found = BTreeSet::new();
         let mut growth = MemoryGrowth::default();
-        query::for_each(&search.statement, &[names.into()], |row| {
+        query::for_each(statement, &[names.into()], |row| {
             growth.add(256);
             found.insert(FoundSeal {
                 chain: row.required(1),
