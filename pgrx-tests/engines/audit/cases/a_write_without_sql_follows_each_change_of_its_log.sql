@@ -128,3 +128,9 @@ SELECT test.equal(appends_of('fast'), 0), test.equal(appends_of('slow'), 3);
 SELECT test.equal(count(*), 1750, 'equal entries') FROM fast_audit.audit_log f JOIN slow_audit.audit_log s USING (id)
 WHERE to_jsonb(f) - '{table_schema,happened_at}'::text[] = to_jsonb(s) - '{table_schema,happened_at}'::text[];
 SELECT test.equal(count(*), 0, 'faults') FROM verify_audit('fast_audit.audit_log');
+
+BEGIN;
+UPDATE fast.notes SET body = body;
+SELECT test.equal(count(*), 0, 'locks on the log after an UPDATE that changed nothing') FROM pg_locks
+WHERE pid = pg_backend_pid() AND relation = 'fast_audit.audit_log'::regclass;
+COMMIT;

@@ -206,12 +206,17 @@ impl Recorder {
         })
     }
 
-    /// Logs each changed row without an executor. Returns false, and writes nothing, if the log is
-    /// not simple enough for that.
+    /// Logs each changed row without an executor. Returns false, and writes nothing, if the log needs
+    /// an ordinary INSERT, for example because it has an application's trigger or a foreign key.
     fn write_each_directly(&self, trigger: &PgTrigger, user: Option<pgrx::Uuid>) -> bool {
         let Some(direct) = &self.direct else {
             return false;
         };
+        // A statement that writes no entry must not lock the log.
+        if !self.inputs.has_change(trigger) {
+            return true;
+        }
+
         let shared = arguments(user, self.has_non_uuid_actors);
         direct.write(&self.erasable, |insert| {
             self.inputs.each(trigger, false, |of_row, _| {

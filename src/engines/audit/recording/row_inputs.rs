@@ -85,6 +85,18 @@ impl RowInputs {
         }
     }
 
+    /// Returns false for an UPDATE that has changed no audited column of any row.
+    pub fn has_change(&self, trigger: &PgTrigger) -> bool {
+        let mut has_change = self.entry_sql.operation != Operation::Update;
+        if !has_change {
+            each_changed_row(trigger, &self.stored, |row| {
+                has_change =
+                    has_change || (0..self.stored.len()).any(|place| row.is_changed(place));
+            });
+        }
+        has_change
+    }
+
     /// Passes the inputs of each changed row to `take`, with the size of its largest image. Skips
     /// updated rows in which no audited column changed. If `is_retention`, a retention policy is
     /// removing values, and the images omit them.
