@@ -49,12 +49,12 @@ impl<'a> TriggerTuple<'a> {
     }
 
     /// Checks whether this transaction has inserted this version of a stored row, such as the old
-    /// row of an UPDATE.
+    /// row of an UPDATE. It ignores whether the row is frozen, which a row from COPY FREEZE is at once.
     pub fn is_from_this_transaction(&self) -> bool {
         // SAFETY: the tuple has a header. TransactionIdIsCurrentTransactionId accepts any ID, and
         // only compares it with this backend's own. RI_FKey_fk_upd_check_required does the same.
         unsafe {
-            let inserter = pg_sys::HeapTupleHeaderGetXmin((*self.tuple).t_data);
+            let inserter = (*(*self.tuple).t_data).t_choice.t_heap.t_xmin;
             pg_sys::TransactionIdIsCurrentTransactionId(inserter)
         }
     }
