@@ -37,6 +37,7 @@ pub use statement::Statement;
 pub use text::{Uncached, Unpinned, with_triggers};
 
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::transaction::abort_reserve;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::Oid;
 use pgrx::{FromDatum, IntoDatum};
@@ -90,6 +91,7 @@ pub fn execute(query: impl Query, arguments: &[DatumWithOid]) -> usize {
 
 /// Runs one or more DDL statements. Hides notices such as "does not exist, skipping".
 pub fn execute_ddl(sql: &str) {
+    abort_reserve::refill();
     let settings = [SAFE_SEARCH_PATH, (c"client_min_messages", "warning")];
     with_settings(&settings, || execute(Uncached(sql), &[]));
 }

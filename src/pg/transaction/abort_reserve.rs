@@ -1,9 +1,9 @@
 //! Keeps some memory in reserve for the abort of a transaction that has run out of it.
 //!
-//! PostgreSQL allocates memory to delete the files of the tables that an aborted transaction has
-//! created, as `create_benchmark()` does. If that fails too, it panics and restarts the server. The
-//! reserve is never written, so it occupies only address space. The test is the sweep of
-//! `pgrx-tests/deep/memory`.
+//! If a transaction creates tables and then runs out of memory, as `create_benchmark()` can, its
+//! abort needs memory to delete their files. If that allocation fails, PostgreSQL panics and
+//! restarts the server. The reserve is never written, so it occupies only address space. The test
+//! is the sweep of `pgrx-tests/deep/memory`.
 
 use pgrx::pg_sys::{self, SubTransactionId, SubXactEvent, XactEvent};
 use std::ffi::c_void;
@@ -33,7 +33,8 @@ fn allocate() -> *mut c_void {
     std::hint::black_box(unsafe { libc::malloc(BYTES) })
 }
 
-fn refill() {
+/// Allocates the reserve again if an abort has used it, as before a failed call is repeated.
+pub fn refill() {
     if RESERVE.load(Relaxed).is_null() {
         RESERVE.store(allocate(), Relaxed);
     }
@@ -63,7 +64,9 @@ extern "C-unwind" fn subtransaction_event(
     _parent: SubTransactionId,
     _argument: *mut c_void,
 ) {
-    if event == SubXactEvent::SUBXACT_EVENT_ABORT_SUB {
-        make_room();
+    match event {
+        SubXactEvent::SUBXACT_EVENT_ABORT_SUB => make_room(),
+        SubXactEvent::SUBXACT_EVENT_START_SUB => refill(),
+        _ => (),
     }
 }
