@@ -26,7 +26,8 @@ backend_state! {
 pub struct ChildPlan {
     pub child: Oid,
     pub owner: Oid,
-    /// The names under which SQL reads the old and the new rows.
+    /// The names under which the changed rows are registered with SPI, `old_<oid>` and `new_<oid>`.
+    /// Storing them avoids formatting them for each statement.
     pub row_names: [String; 2],
     /// False if the child table's BEFORE STATEMENT trigger is missing or disabled, so that nested
     /// statements cannot be detected.

@@ -3,9 +3,10 @@
 //!
 //! `[{"person": "actor:7"}, {"person": "record:12"}, …]`
 //!
-//! Most such lists have one or two objects, and a B-tree on each position finds them. Longer lists
-//! are in a GIN index instead, which writes several times as much WAL for a key. A log from before
-//! release 0.11.0 has one GIN index on all lists.
+//! A compact seal has one object for each owner, usually one or two, and a B-tree on each position
+//! finds them. A seal in the long form has one for each erasable value. Lists of three or more are
+//! in a GIN index instead, which writes more WAL for each key. A log from before release 0.11.0 has
+//! one GIN index on all lists.
 
 use super::Log;
 use crate::attachment::finding::Finding;
@@ -19,7 +20,8 @@ use pgrx::pg_sys::{Oid, TEXTARRAYOID};
 use std::rc::Rc;
 
 /// Finds the seals that list the owner `k.subject` with the indexes of a new log. Each branch
-/// repeats the predicate of its index, which the planner could otherwise not use.
+/// repeats the predicate of its index, which the planner could otherwise not use. The last also has
+/// `personal IS NOT NULL`, so that it can use the GIN index of an older log during its conversion.
 const LOOKUP_BY_POSITION: &str = "
 SELECT chain, sequence, entry FROM <seal>
 WHERE personal IS NOT NULL AND jsonb_typeof(personal -> 2) = 'object' IS NOT TRUE
@@ -146,7 +148,8 @@ impl OwnerSearch {
 /// Creates the indexes that the log's table of seals, which has the OID `seals`, lacks.
 pub fn create(log: &Log, seals: Oid) {
     for (_, definition) in ExistingIndexes::of(seals).missing() {
-        // The GIN index has the same name in every release.
+        // The GIN index has the name of an older log's, because the manual's conversion ends by
+        // dropping that, and must also work on a new log.
         let mut name = String::new();
         if definition == LONG_LISTS {
             let gin = quote_ident(&format!("{}_person_idx", log.spec.side_tables[0]));

@@ -77,9 +77,9 @@ impl ErasureSubjects<'_> {
             query::values::<i64>(FLUSH_PENDING_LIST, &[seals.into()]);
         }
 
-        // A plan that was made for one subject in a nearly empty log may read a whole index, which
-        // must not be repeated for each of many subjects.
         let search = OwnerSearch::of(log);
+        // Use a separate plan for each order of magnitude. A plan for one subject in a nearly empty
+        // log may read a whole index, and would do so again for each of many subjects.
         let statement = search.statement.sized(names.len() as i64);
         let mut found = BTreeSet::new();
         let mut growth = MemoryGrowth::default();

@@ -24,7 +24,8 @@ pub fn value_at<'a>(document: &'a Value, path: &[String]) -> Option<&'a Value> {
     path.iter().try_fold(document, |value, key| value.get(key))
 }
 
-/// Returns the paths of the values that differ, as deep as [`KeyMerge`] decides them separately.
+/// Returns the paths of the values that differ, descending into objects but not arrays. From
+/// `{"a": {"x": 1}}` to `{"a": {"x": 2}}`, that is `["a", "x"]`. An empty path is the whole value.
 pub fn changed_paths(before: Option<&Value>, after: Option<&Value>) -> Vec<KeyPath> {
     if before == after {
         return Vec::new();

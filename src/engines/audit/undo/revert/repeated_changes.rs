@@ -220,8 +220,9 @@ impl RowHistory {
         }
     }
 
-    /// Returns the keys in the `jsonb` column `name` that have had their original value again, and
-    /// do not have it now. Returns `None` if the column must be decided as a whole.
+    /// Returns the keys of the `jsonb` column `name` that the request changed, a later transaction
+    /// put back, and another changed again. Returns `None` if the document before or after the
+    /// request is missing or cannot be parsed, so that the column must be decided as a whole.
     fn repeated_json_keys(&self, name: &str) -> Option<Vec<KeyPath>> {
         let document = |row: &PackedRow| json_keys::parse(row.get(name)?);
         let original = document(self.original.as_ref()?)?;
