@@ -6,16 +6,18 @@
 //! A compact seal has one object for each owner, usually one or two, and a B-tree on each position
 //! finds them. A seal in the long form has one for each erasable value. Lists of three or more are
 //! in a GIN index instead, which writes more WAL for each key. A log from before release 0.11.0 has
-//! one GIN index on all lists.
+//! one GIN index on all lists, and so has the log of a module.
 
 use super::Log;
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
-use crate::attachment::guard;
+use crate::attachment::{guard, module_script};
 use crate::engines::audit::access;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::quote_ident;
 use crate::pg::catalog::trigger_cache::{Cacheable, Cached, TriggerCache};
 use crate::pg::query::{self, Snapshot, Statement};
+use crate::state::module_tables;
 use pgrx::pg_sys::{Oid, TEXTARRAYOID};
 use std::rc::Rc;
 
@@ -51,6 +53,8 @@ const SECOND_OWNER: &str = "(hashtext(personal -> 1 ->> 'person')) \
     WHERE personal -> 1 ->> 'person' IS NOT NULL AND jsonb_typeof(personal -> 2) = 'object' IS NOT TRUE";
 const LONG_LISTS: &str = "USING gin (jsonb_path_query_array(personal, '$[*].person')) \
     WHERE jsonb_typeof(personal -> 2) = 'object'";
+const ALL_LISTS: &str =
+    "USING gin (jsonb_path_query_array(personal, '$[*].person')) WHERE personal IS NOT NULL";
 
 /// Tells which indexes the table of seals $1 has. They are recognized by their expressions, because
 /// the owner of a converted log has chosen their names.
@@ -145,13 +149,26 @@ impl OwnerSearch {
     }
 }
 
+/// An update gives each module the indexes of a fresh installation. Changing those of a module's
+/// log would therefore block its writers, for little gain: its seals are in the long form.
+fn is_of_module(log: &Log) -> bool {
+    let is_installed = |name| module_tables::installed_module(&name).is_some();
+    module_script::is_running() || RelationName::of(log.table).is_some_and(is_installed)
+}
+
 /// Creates the indexes that the log's table of seals, which has the OID `seals`, lacks.
 pub fn create(log: &Log, seals: Oid) {
-    for (_, definition) in ExistingIndexes::of(seals).missing() {
+    let missing = ExistingIndexes::of(seals).missing();
+    let mut definitions: Vec<_> = missing.iter().map(|(_, definition)| *definition).collect();
+    if !missing.is_empty() && is_of_module(log) {
+        definitions = vec![ALL_LISTS];
+    }
+
+    for definition in definitions {
         // The GIN index has the name of an older log's, because the manual's conversion ends by
         // dropping that, and must also work on a new log.
         let mut name = String::new();
-        if definition == LONG_LISTS {
+        if [LONG_LISTS, ALL_LISTS].contains(&definition) {
             let gin = quote_ident(&format!("{}_person_idx", log.spec.side_tables[0]));
             name = format!("IF NOT EXISTS {gin}");
         }
@@ -159,7 +176,7 @@ pub fn create(log: &Log, seals: Oid) {
     }
 }
 
-/// Reports the missing indexes of the current user's large logs.
+/// Reports the missing indexes of the current user's large logs. The checks of modules cover theirs.
 pub fn findings() -> Vec<Finding> {
     const IS_LARGE: &str = "SELECT reltuples >= 100000 FROM pg_class WHERE oid = $1";
     guard::each(access::owned(None), |table| {
@@ -169,7 +186,8 @@ pub fn findings() -> Vec<Finding> {
         let Ok(log) = Log::look_up(table) else {
             return Vec::new();
         };
-        let Some(seals) = log.sides[0].filter(|_| !log.spec.erasable.is_empty()) else {
+        let needs_indexes = !log.spec.erasable.is_empty() && !is_of_module(&log);
+        let Some(seals) = log.sides[0].filter(|_| needs_indexes) else {
             return Vec::new();
         };
 
