@@ -46,15 +46,52 @@ SELECT s.chain, s.sequence, s.entry::text, k.subject
 FROM <seal> s, jsonb_array_elements_text(jsonb_path_query_array(s.personal, '$[*].person')) k (subject)
 WHERE k.subject = ANY ($1)";
 
-// The B-trees index a hash, because an owner's name can be too long for a B-tree.
-const FIRST_OWNER: &str = "(hashtext(personal -> 0 ->> 'person')) \
-    WHERE personal IS NOT NULL AND jsonb_typeof(personal -> 2) = 'object' IS NOT TRUE";
-const SECOND_OWNER: &str = "(hashtext(personal -> 1 ->> 'person')) \
-    WHERE personal -> 1 ->> 'person' IS NOT NULL AND jsonb_typeof(personal -> 2) = 'object' IS NOT TRUE";
-const LONG_LISTS: &str = "USING gin (jsonb_path_query_array(personal, '$[*].person')) \
-    WHERE jsonb_typeof(personal -> 2) = 'object'";
-const ALL_LISTS: &str =
-    "USING gin (jsonb_path_query_array(personal, '$[*].person')) WHERE personal IS NOT NULL";
+/// An index on `<log>_seal.personal`.
+#[derive(Clone, Copy)]
+enum OwnerIndex {
+    FirstOwner,
+    SecondOwner,
+    /// The GIN index on the lists with three or more objects.
+    LongLists,
+    /// The GIN index of an older log, which replaces the other three.
+    AllLists,
+}
+
+impl OwnerIndex {
+    /// Returns what the index finds, in the words of `status()`.
+    fn title(self) -> &'static str {
+        match self {
+            OwnerIndex::FirstOwner => "first owners",
+            OwnerIndex::SecondOwner => "second owners",
+            OwnerIndex::LongLists => "further owners",
+            OwnerIndex::AllLists => "owners",
+        }
+    }
+
+    /// Returns the part of CREATE INDEX after the table's name. The B-trees index a hash, because
+    /// an owner's name can be too long for a B-tree.
+    fn definition(self) -> &'static str {
+        match self {
+            OwnerIndex::FirstOwner => {
+                "(hashtext(personal -> 0 ->> 'person')) \
+                 WHERE personal IS NOT NULL AND jsonb_typeof(personal -> 2) = 'object' IS NOT TRUE"
+            }
+            OwnerIndex::SecondOwner => {
+                "(hashtext(personal -> 1 ->> 'person')) \
+                 WHERE personal -> 1 ->> 'person' IS NOT NULL \
+                 AND jsonb_typeof(personal -> 2) = 'object' IS NOT TRUE"
+            }
+            OwnerIndex::LongLists => {
+                "USING gin (jsonb_path_query_array(personal, '$[*].person')) \
+                 WHERE jsonb_typeof(personal -> 2) = 'object'"
+            }
+            OwnerIndex::AllLists => {
+                "USING gin (jsonb_path_query_array(personal, '$[*].person')) \
+                 WHERE personal IS NOT NULL"
+            }
+        }
+    }
+}
 
 /// Tells which indexes the table of seals $1 has. They are recognized by their expressions, because
 /// the owner of a converted log has chosen their names.
@@ -86,15 +123,15 @@ impl ExistingIndexes {
         rows.pop().unwrap_or_default()
     }
 
-    /// Returns the title and definition of each index without which an erasure reads all seals.
-    fn missing(&self) -> Vec<(&'static str, &'static str)> {
+    /// Returns the indexes without which an erasure reads all seals.
+    fn missing(&self) -> Vec<OwnerIndex> {
         if self.has_all_lists {
             return Vec::new();
         }
         let all = [
-            (("first owners", FIRST_OWNER), self.has_first_owner),
-            (("second owners", SECOND_OWNER), self.has_second_owner),
-            (("further owners", LONG_LISTS), self.has_long_lists),
+            (OwnerIndex::FirstOwner, self.has_first_owner),
+            (OwnerIndex::SecondOwner, self.has_second_owner),
+            (OwnerIndex::LongLists, self.has_long_lists),
         ];
         let missing = all.into_iter().filter(|(_, exists)| !exists);
         missing.map(|(index, _)| index).collect()
@@ -158,20 +195,22 @@ fn is_of_module(log: &Log) -> bool {
 
 /// Creates the indexes that the log's table of seals, which has the OID `seals`, lacks.
 pub fn create(log: &Log, seals: Oid) {
-    let missing = ExistingIndexes::of(seals).missing();
-    let mut definitions: Vec<_> = missing.iter().map(|(_, definition)| *definition).collect();
+    let mut missing = ExistingIndexes::of(seals).missing();
     if !missing.is_empty() && is_of_module(log) {
-        definitions = vec![ALL_LISTS];
+        missing = vec![OwnerIndex::AllLists];
     }
 
-    for definition in definitions {
-        // The GIN index has the name of an older log's, because the manual's conversion ends by
-        // dropping that, and must also work on a new log.
-        let mut name = String::new();
-        if [LONG_LISTS, ALL_LISTS].contains(&definition) {
-            let gin = quote_ident(&format!("{}_person_idx", log.spec.side_tables[0]));
-            name = format!("IF NOT EXISTS {gin}");
-        }
+    for index in missing {
+        let name = match index {
+            OwnerIndex::FirstOwner | OwnerIndex::SecondOwner => String::new(),
+            // The GIN index has the name of an older log's, because the manual's conversion ends
+            // by dropping that, and must also work on a new log.
+            OwnerIndex::LongLists | OwnerIndex::AllLists => {
+                let gin = quote_ident(&format!("{}_person_idx", log.spec.side_tables[0]));
+                format!("IF NOT EXISTS {gin}")
+            }
+        };
+        let definition = index.definition();
         query::execute_ddl(&format!("CREATE INDEX {name} ON {} {definition}", log.seal));
     }
 }
@@ -192,7 +231,9 @@ pub fn findings() -> Vec<Finding> {
         };
 
         let missing = ExistingIndexes::of(seals).missing();
-        let finding = |(title, definition)| {
+        let finding = |index: OwnerIndex| {
+            let title = index.title();
+            let definition = index.definition();
             let detail = format!(
                 "each erasure reads all seals, because the index on their {title} is missing"
             );
