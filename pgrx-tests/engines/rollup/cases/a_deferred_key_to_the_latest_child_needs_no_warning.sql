@@ -23,3 +23,35 @@ INSERT INTO posts VALUES (2, 1);
 SELECT test.holds(:'said' ~ 'WARNING: +foreign key topics_last_post_id_fkey', :'said');
 \set said `psql -XAtqc "DELETE FROM posts WHERE id = 2" 2>&1`
 SELECT test.holds(:'said' ~ 'violates foreign key constraint "topics_last_post_id_fkey"', :'said');
+
+-- A forum takes its latest post from its topics, and a topic takes its last author from its posts.
+-- Each value comes from a column with a foreign key of its own, which is checked at the commit too.
+CREATE TABLE users (id int PRIMARY KEY);
+CREATE TABLE forums (id int PRIMARY KEY, last_post_id int REFERENCES posts DEFERRABLE INITIALLY DEFERRED);
+ALTER TABLE topics ADD forum_id int REFERENCES forums DEFERRABLE INITIALLY DEFERRED,
+                   ADD last_author_id int REFERENCES users DEFERRABLE INITIALLY DEFERRED,
+                   ADD last_editor_id int REFERENCES users DEFERRABLE INITIALLY DEFERRED;
+ALTER TABLE posts ADD author_id int REFERENCES users DEFERRABLE INITIALLY DEFERRED, ADD editor_id int;
+CREATE INDEX ON topics (forum_id, last_post_id);
+INSERT INTO users VALUES (7), (8), (9);
+INSERT INTO forums VALUES (1);
+UPDATE topics SET forum_id = 1;
+UPDATE posts SET author_id = 6 + id, editor_id = 9;
+SELECT community_core.drop_rollup('topics', 'first_post_id');
+SELECT community_core.create_rollup('topics', 'last_post_id', 'max(id)', 'posts');
+
+\set said `psql -XAtqc "SELECT community_core.create_rollup('forums', 'last_post_id', 'max(last_post_id)', 'topics')" 2>&1`
+SELECT test.holds(:'said' !~ 'WARNING|ERROR', :'said');
+\set said `psql -XAtqc "SELECT community_core.create_rollup('topics', 'last_author_id', 'last(author_id ORDER BY id)', 'posts')" 2>&1`
+SELECT test.holds(:'said' !~ 'WARNING|ERROR', :'said');
+BEGIN;
+DELETE FROM users WHERE id = 8;
+DELETE FROM posts WHERE author_id = 8;
+COMMIT;
+SELECT test.equal((f.last_post_id, t.last_author_id), (1, 7)) FROM forums f, topics t;
+
+-- Nothing makes the application clear editor_id, so the topic's key refuses the editor's deletion.
+\set said `psql -XAtqc "SELECT community_core.create_rollup('topics', 'last_editor_id', 'last(editor_id ORDER BY id)', 'posts')" 2>&1`
+SELECT test.holds(:'said' ~ 'WARNING: +foreign key topics_last_editor_id_fkey', :'said');
+\set said `psql -XAtqc "DELETE FROM users WHERE id = 9" 2>&1`
+SELECT test.holds(:'said' ~ 'violates foreign key constraint "topics_last_editor_id_fkey"', :'said');

@@ -9,7 +9,7 @@ use crate::engines::rollup::registry::{self, rollups_of};
 use crate::engines::rollup::resolve::{INTEGERS, find_table, is_copy};
 use crate::engines::rollup::spec::{Rollup, RollupKind};
 use crate::error::rollup as errors;
-use crate::pg::catalog::constraints::{self, KeyAction};
+use crate::pg::catalog::constraints::{self, ForeignKey, KeyAction};
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{self, open, qualified_name, quote_ident};
 use crate::pg::query;
@@ -89,8 +89,8 @@ pub fn warn_of_constraints(rollup: &Rollup, child: Oid, parent: Oid) {
 
     for key in constraints::declared_foreign_keys(Some(parent)) {
         // Django's foreign keys are checked at the commit. By then, an immediate rollup has
-        // replaced the id of the deleted comment.
-        if key.defers_deletions && key.referenced == child && !rollup.at_commit {
+        // replaced the id of the deleted comment, or of its author.
+        if key.defers_deletions && !rollup.at_commit && takes_id_of(rollup, child, key.referenced) {
             continue;
         }
         if key.on_delete != KeyAction::Reset && key.column_names().contains(&rollup.column) {
@@ -105,6 +105,18 @@ pub fn warn_of_constraints(rollup: &Rollup, child: Oid, parent: Oid) {
     for index in query::values::<String>(UNIQUE_INDEXES, &arguments) {
         errors::unique_column(&index, &title).report(PgLogLevel::WARNING);
     }
+}
+
+/// Checks whether the rollup can only get the id of an existing row of `referenced`. That table is
+/// then the child itself, or the aggregated column has a foreign key to it, as `author_id` has in
+/// `last(author_id ORDER BY id)`.
+fn takes_id_of(rollup: &Rollup, child: Oid, referenced: Oid) -> bool {
+    let covers_value = |key: &ForeignKey| {
+        key.referenced == referenced
+            && key.is_enforced
+            && key.column_names() == rollup.value.as_slice()
+    };
+    referenced == child || constraints::foreign_keys(child).iter().any(covers_value)
 }
 
 /// Finds a unique index of table $1 that a foreign key could reference, and that has a column
