@@ -197,6 +197,19 @@ class Acting(Committed):
             write()
         self.assert_actors([self.ada, self.ada])
 
+    def test_a_failed_commit_causes_no_warning(self):
+        connection.close()
+        self.addCleanup(connection.close)
+        connection.ensure_connection()
+        notices = []
+        if is_psycopg3:
+            connection.connection.add_notice_handler(lambda notice: notices.append(notice.message_primary))
+        else:
+            connection.connection.notices = notices
+        with acting(self.ada), self.assertRaises(IntegrityError):
+            Label.objects.create(note_id=-1)
+        self.assertEqual(notices, [])
+
     def test_without_autocommit_nothing_is_committed(self):
         transaction.set_autocommit(False)
         with acting(self.ada):
