@@ -78,8 +78,10 @@ for rival in plain chained; do
     echo "INSERT INTO $rival.target SELECT * FROM source OFFSET (1 + :counted_runs) * $counted LIMIT $counted;" >"$cluster/insert.sql"
     all=$(instructions_each "$cluster/insert.sql" 1 simple 1)
     callgrind_annotate --auto=no --threshold=100 "$cluster/profile" |
-        awk -v all="$all" '/sha2::sha256::/ { gsub(",", "", $1); all -= $1 / 1000 } END { print all }' >"$cluster/counted.$rival"
+        awk '/sha256_block_data_order/ { gsub(",", "", $1); sum += $1 / 1000 } END { print sum + 0 }' >"$cluster/hashing.$rival"
+    awk -v all="$all" '{ print all - $1 }' "$cluster/hashing.$rival" >"$cluster/counted.$rival"
 done
+[ "$(cat "$cluster/hashing.chained")" != 0 ] || { echo "audit_log: the profile has no function of SHA-256" >&2; exit 1; }
 restart_cluster
 
 failed=0
