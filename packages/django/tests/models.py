@@ -31,6 +31,20 @@ class Draft(models.Model):
     due_on = models.DateField(null=True)
 
 
+class Page(models.Model):
+    title = models.TextField()
+    note = models.ForeignKey(Note, models.CASCADE, null=True)
+    place = models.ForeignKey("Place", models.SET_NULL, null=True)
+    updated_by = models.ForeignKey("auth.User", models.SET_NULL, null=True)
+
+
+class Paragraph(models.Model):
+    page = models.ForeignKey(Page, models.CASCADE)
+
+    class Meta:
+        db_table = "Page Paragraph"
+
+
 class Place(models.Model):
     name = models.TextField()
 

@@ -7,6 +7,8 @@ from dataclasses import dataclass, field
 from .names import label_of, person_of
 
 PARTIAL = "partial"
+# The confirmation that the admin itself adds, in orphans.py.
+EMPTIED = "empty references"
 WRITTEN = ("reverted", "partly reverted")
 MOST_KEYS = 10
 # A later release of the extension may add outcomes, which are then shown without an explanation.
@@ -23,6 +25,9 @@ EXPLANATIONS = {
     "not audited": "The table is no longer audited.",
     "stays with parent": "It belongs to a row that stays.",
     "stays with transaction": "The change that the request was about cannot be undone.",
+    # These two come from orphans.py.
+    "reference emptied": "It is restored without its reference to a deleted row.",
+    "stays with another change": "Another field of this row, or a related row, has changed since.",
 }
 
 
@@ -95,6 +100,11 @@ def label_of_confirmation(item: str) -> str:
             "Some changes stay. I have checked that the others are correct on their own, which half of a money transfer "
             "would not be. A count or a balance that stays must be recalculated."
         )
+    if item == EMPTIED:
+        return (
+            "Some rows return with an empty reference. I have checked that they may be kept, and that this does not show "
+            "them to more people, as it would for a private post that loses its group."
+        )
     if item.startswith("tree "):
         return (
             f"The restored positions in {item.removeprefix('tree ')} do not fit the other nodes. I will rebuild the tree "
@@ -109,6 +119,7 @@ def label_of_confirmation(item: str) -> str:
 
 
 def fingerprint_of_staying(lines: list[RevertLine]) -> str:
-    """Identifies what stays, in a form that is short enough for a hidden field. It is empty if nothing stays."""
-    staying = sorted(json.dumps([line.table, line.key, line.action, line.columns]) for line in lines if line.stays())
+    """Identifies what stays or is emptied, in a form that is short enough for a hidden field."""
+    unreverted = [line for line in lines if line.confirm_with in (PARTIAL, EMPTIED)]
+    staying = sorted(json.dumps([line.table, line.key, line.action, line.columns]) for line in unreverted)
     return hashlib.sha256("".join(staying).encode()).hexdigest() if staying else ""
