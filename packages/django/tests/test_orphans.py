@@ -38,6 +38,11 @@ class Orphans(Committed):
         self.assertEqual(self.post(**ticked(preview)).status_code, 302)
         return preview
 
+    def assert_refused(self, reason):
+        self.assertNotContains(self.post(), OFFER)
+        self.assertContains(self.post(), reason)
+        self.assertContains(self.post(with_orphans="yes", confirmed="yes"), reason)
+
     def assert_both_pages_are_back(self):
         pages = Paragraph.objects.order_by("page").values_list("page__title", "page__updated_by", "page__note__text")
         self.assertEqual(list(pages), [("Plain", self.ada.pk, "Old"), ("Edited", None, "Old")])
@@ -96,6 +101,8 @@ class Orphans(Committed):
         preview = self.undo_with_orphans()
         self.assertEqual(staying(preview), [("place", "changed since", ["name"])])
         self.assertEqual(sorted(checkboxes(preview)), ["empty references", "partial"])
+        [warning] = preview.context["warnings"]
+        self.assertIn('"updated_by_id" is NULL in restored rows', warning)
         self.assertEqual((place.get().name, self.note.get().document), ("Later", 1))
         self.assert_both_pages_are_back()
 
@@ -107,9 +114,20 @@ class Orphans(Committed):
         self.bob.delete()
         self.note.update(text="Old")
         self.note.update(text="New")
-        self.assertNotContains(self.post(), OFFER)
-        self.assertContains(self.post(with_orphans="yes", confirmed="yes"), "without overwriting a later change")
+        self.assert_refused("would overwrite a later change")
         self.assertEqual(self.note.get().text, "New")
+
+    def test_an_orphan_that_was_restored_and_deleted_again_returns_only_with_its_last_deletion(self):
+        self.delete_pages()
+        self.post(**ticked(self.post()))
+        with acting(self.ada) as second:
+            Page.objects.filter(title="Edited").delete()
+        self.bob.delete()
+        self.assert_refused("restored and deleted again")
+        self.assertEqual([page.title for page in Page.objects.all()], ["Plain"])
+        self.form = {"context": second}
+        self.undo_with_orphans()
+        self.assert_both_pages_are_back()
 
     def test_a_reference_that_breaks_after_the_preview_needs_a_new_confirmation(self):
         place = Place.objects.create()

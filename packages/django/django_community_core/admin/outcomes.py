@@ -19,7 +19,7 @@ EXPLANATIONS = {
     "still referenced": "Other rows refer to it. If their table is not audited, delete or change them, and try again.",
     "parent missing": "It would refer to a deleted row.",
     "check violated": "The former value violates a constraint.",
-    "erased": "Its values were erased from the log.",
+    "erased": "It refers to an erased person or row, or its own values were erased from the log.",
     "consent": "It concerns a person's consent or a match.",
     "person": "Deleting the row would erase a person's data.",
     "not audited": "The table is no longer audited.",
