@@ -7,7 +7,7 @@
 //! 2. [`already_reverted`] finds the rows that need no write.
 //! 3. [`later_values`] decides each value of an UPDATE, and [`json_keys`] each key of a `jsonb`
 //!    object. [`checks`] predicts the violations of CHECK and NOT NULL constraints.
-//! 4. [`target_rule`] leaves a transaction whole if its main change cannot be reverted.
+//! 4. [`target_rule`] reverts nothing of a transaction whose main change cannot be reverted.
 //! 5. [`repeated_changes`] finds the later changes that comparing values cannot reveal.
 //! 6. [`lines`] builds the result.
 //!

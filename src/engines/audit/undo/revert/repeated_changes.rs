@@ -3,7 +3,8 @@
 //! A script hides a post, its author shows it again, and later hides it herself. The row is then as
 //! the script left it, so only the audit log shows that a revert would overwrite her decision. The
 //! same goes for a restored user who has since closed her account. A row's *original* is its state
-//! before the request, and a *write* is the statement that reverts one row.
+//! before the request, and a *write* is the statement that reverts one row. If an *attempt* of the
+//! revert has written such a row, it is rolled back, and the next attempt does not touch the row.
 
 use super::json_keys::{self, KeyPath, value_at};
 use crate::engines::audit::recording::operation::Operation;
@@ -78,8 +79,8 @@ impl WrittenRows {
         }
     }
 
-    /// Makes the next attempt leave each written row or value that had its original state again
-    /// after the request. Whoever changed it from there did so knowingly.
+    /// Adds to `staying` each written row or value that had its original state again after the
+    /// request. Whoever changed it from there did so knowingly.
     pub fn leave_repeated_changes(&self, log: &LogActivity, staying: &mut StayingRows) {
         for (oid, table) in &self.0 {
             for (key, history) in table.histories(*oid, log) {
@@ -125,7 +126,7 @@ impl WrittenTable {
             .collect()
     }
 
-    /// An entry that has only the changed columns has no key in its images.
+    /// An entry that logs only the changed columns has no key in its old and new row.
     fn key_of(&self, entry: &UndoEntry) -> Option<String> {
         let in_image = |image: &PackedRow| image.key_text(&self.key);
         let mut images = entry.old.iter().chain(&entry.new);
