@@ -7,12 +7,13 @@ INSERT INTO t SELECT generate_series(1, 4000);
 CREATE VIEW size AS SELECT pg_total_relation_size('audit_log') + pg_total_relation_size('audit_log_seal') AS bytes;
 SELECT bytes AS before FROM size \gset
 CALL cut_audit_log('audit_log');
--- Even VACUUM FULL retains the deleted rows while an older transaction runs in another database.
+-- Even VACUUM FULL retains the deleted rows while a session in this database has an older snapshot, as autovacuum may.
+-- This session's own snapshot is older while an older transaction runs in any database.
 DO $$
 DECLARE
-    after_cut CONSTANT xid8 := pg_snapshot_xmax(pg_current_snapshot());
+    after_cut CONSTANT xid := pg_snapshot_xmax(pg_current_snapshot())::xid;
 BEGIN
-    WHILE pg_snapshot_xmin(pg_current_snapshot()) < after_cut LOOP
+    WHILE EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND age(backend_xmin) > age(after_cut)) LOOP
         COMMIT;
     END LOOP;
 END $$;

@@ -5,6 +5,7 @@ SET search_path = public, community_core;
 CREATE TABLE busy (id int PRIMARY KEY);
 CREATE TABLE quiet (id int PRIMARY KEY, n int);
 SELECT audit_changes('busy'), audit_changes('quiet');
+ALTER TABLE audit_log SET (autovacuum_enabled = off);
 INSERT INTO busy SELECT generate_series(1, 3000);
 INSERT INTO quiet VALUES (1, 1);
 SELECT clock_timestamp() AS moment \gset

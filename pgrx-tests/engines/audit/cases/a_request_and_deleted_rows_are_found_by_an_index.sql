@@ -4,6 +4,7 @@ SET community_core.side_schema = 'Odd side';
 CREATE TABLE parcels (id int PRIMARY KEY, grams int);
 SELECT audit_tables();
 \set log '"Odd side".audit_log'
+ALTER TABLE :log SET (autovacuum_enabled = off);
 INSERT INTO parcels VALUES (-1), (0);
 DELETE FROM parcels WHERE id = -1;
 CREATE TABLE contexts AS

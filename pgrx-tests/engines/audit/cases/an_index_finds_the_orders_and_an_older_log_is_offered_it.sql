@@ -4,6 +4,7 @@
 SET search_path = public, community_core;
 CREATE TABLE visits (id int PRIMARY KEY);
 SELECT audit_changes('visits', erasable => true);
+ALTER TABLE audit_log SET (autovacuum_enabled = off);
 INSERT INTO visits VALUES (1), (2);
 SELECT now() AS moment \gset
 INSERT INTO visits SELECT generate_series(3, 2000);

@@ -4,6 +4,7 @@
 SET search_path = public, community_core;
 CREATE TABLE users (id bigint PRIMARY KEY);
 SELECT audit_changes('users', erasable => true), count(*) FROM declare_people('users');
+ALTER TABLE audit_log SET (autovacuum_enabled = off);
 INSERT INTO users VALUES (1), (2), (3);
 SELECT format('CREATE TABLE t%s (id int PRIMARY KEY, user_%1$s bigint REFERENCES users ON DELETE CASCADE)', n),
        format($$SELECT audit_changes('t%s', erasable => true)$$, n),
