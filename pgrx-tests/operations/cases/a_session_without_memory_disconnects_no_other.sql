@@ -34,6 +34,7 @@ FROM unnest(ARRAY['DELETE FROM pages WHERE id = 1 RETURNING id',
                   'INSERT INTO visits VALUES (2) RETURNING page_id']) AS statement,
      generate_series(1000, 22000, test.short_or_long(3000, 500)) AS spare;
 
-SELECT test.holds(outcome ~ '^OK|out of memory|ERROR: +refused', outcome) FROM outcomes;
+-- PostgreSQL says "Cannot allocate memory" if it fails to map a segment of shared memory.
+SELECT test.holds(outcome ~ '^OK|out of memory|Cannot allocate memory|ERROR: +refused', outcome) FROM outcomes;
 SELECT test.holds(bool_or(outcome ~ 'FATAL: +out of memory'), 'some sessions have ended') FROM outcomes;
 SELECT test.equal(count(*), 0, 'faults of the log') FROM community_core.verify_audit();
