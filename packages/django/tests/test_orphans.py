@@ -1,5 +1,7 @@
+from django.contrib.auth.models import User
 from django.db import transaction
 from django_community_core import acting
+from django_community_core.admin.feed import log_name
 from django_community_core.database import query
 
 from .models import Note, Page, Paragraph, Place
@@ -56,6 +58,20 @@ class Orphans(Committed):
         self.assertEqual((staying(preview), checkboxes(preview)), ([], ["empty references"]))
         self.assertContains(self.post(**{**ticked(preview), "confirm": []}), "a box was not ticked")
         self.assertFalse(Page.objects.exists())
+        self.undo_with_orphans()
+        self.assert_both_pages_are_back()
+
+    def test_only_the_delayed_erasure_of_its_own_editor_keeps_an_orphan_deleted(self):
+        log = log_name()
+        query("default", "SELECT community_core.set_option(%s, 'erase_after', '7 days')", log)
+        self.addCleanup(query, "default", "SELECT community_core.set_option(%s, 'erase_after', NULL)", log)
+        self.delete_pages()
+        bob_id = str(self.bob.pk)
+        self.bob.delete()
+        User.objects.create_user(f"{self.ada.username}-guest").delete()
+        self.assertNotContains(self.post(), OFFER)
+
+        query("default", "SELECT community_core.erase_person('auth_user', %s)", bob_id)
         self.undo_with_orphans()
         self.assert_both_pages_are_back()
 

@@ -51,7 +51,7 @@ const IS_ANY_DEFERRED: &str =
 
 const MAY_NEED_KEY: &str = "
 SELECT true FROM community_state.erasure e
-WHERE searched_at = '-infinity' AND ($1::regclass = ANY (tables) OR NOT EXISTS (
+WHERE searched_at = '-infinity' AND ($1::regclass = ANY (array_remove(tables, people)) OR NOT EXISTS (
     SELECT FROM community_state.waiting_erasure w WHERE (w.people, w.id) = (e.people, e.id)))
 LIMIT 1";
 
@@ -108,10 +108,11 @@ pub fn cancel(tables: &[Oid], ids: Vec<String>) {
     }
 }
 
-/// Checks whether an erasure that has not run yet may need a foreign key to `parent` to find a
-/// person's rows. After a legal hold, that is assumed for every table. With `erase_after`, somebody
-/// is waiting most of the time, so only the tables with rows of these people count.
-pub fn may_need_key_to(parent: Oid) -> bool {
+/// Checks whether an erasure that has not run yet may need a reference to any row of `parent` to
+/// find a person's rows. After a legal hold, that is assumed for every table. With `erase_after`,
+/// somebody is waiting most of the time, so only the tables with rows of these people count, such as
+/// `orders`. Their own table does not count, because [`all`] tells which of its rows are needed.
+pub fn may_need_any_key_to(parent: Oid) -> bool {
     let is_needed = || {
         if state::has_table(TABLE) {
             query::is_true(Uncached(MAY_NEED_KEY), &[parent.into()])
