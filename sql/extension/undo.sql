@@ -130,7 +130,8 @@ Arguments:
   writes get the context `undo of context <context>`, unless the session has set one.
 - keep_later: Columns as `table.column`, without quotes. If one of them has changed since in a row, or its former value references
   a deleted row, none of them is updated in that row. In a restored row, a nullable foreign key to a deleted row becomes NULL,
-  unless it has ON DELETE CASCADE or a legal hold defers erasures. A row that was edited since is never deleted.
+  unless it has ON DELETE CASCADE, a legal hold defers erasures, or an erasure that `erase_after` delays may need it.
+  A row that was edited since is never deleted.
   An item that is no column can be a table's name. Its rows that were updated or inserted, and whose later DELETE is in the log,
   then stay deleted, also for the older transactions of the context. This keeps no column of any other row.
   `table.*` leaves each conflicting row of the table as it is, in all undone transactions: a row that is missing or was erased

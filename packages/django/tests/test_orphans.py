@@ -1,4 +1,3 @@
-from django.contrib.auth.models import User
 from django.db import transaction
 from django_community_core import acting
 from django_community_core.admin.feed import log_name
@@ -61,17 +60,13 @@ class Orphans(Committed):
         self.undo_with_orphans()
         self.assert_both_pages_are_back()
 
-    def test_only_the_delayed_erasure_of_its_own_editor_keeps_an_orphan_deleted(self):
-        log = log_name()
-        query("default", "SELECT community_core.set_option(%s, 'erase_after', '7 days')", log)
-        self.addCleanup(query, "default", "SELECT community_core.set_option(%s, 'erase_after', NULL)", log)
+    def test_an_orphan_returns_while_the_erasure_of_its_editor_is_delayed(self):
+        query("default", "SELECT community_core.set_option(%s, 'erase_after', '7 days')", log_name())
+        self.addCleanup(query, "default", "SELECT community_core.set_option(%s, 'erase_after', NULL)", log_name())
         self.delete_pages()
-        bob_id = str(self.bob.pk)
         self.bob.delete()
-        User.objects.create_user(f"{self.ada.username}-guest").delete()
-        self.assertNotContains(self.post(), OFFER)
-
-        query("default", "SELECT community_core.erase_person('auth_user', %s)", bob_id)
+        waiting = "SELECT value FROM community_core.status() WHERE check_name = 'erasure_waiting'"
+        self.assertEqual(query("default", waiting), [(1,)])
         self.undo_with_orphans()
         self.assert_both_pages_are_back()
 

@@ -158,7 +158,7 @@ pub fn clear_link_cache() {
     QUEUE.with_borrow_mut(|queue| queue.links.clear());
 }
 
-fn cached_links(people: Option<Oid>) -> Rc<[Link]> {
+pub fn cached_links(people: Option<Oid>) -> Rc<[Link]> {
     let known = QUEUE.with_borrow_mut(|queue| {
         if queue.message_start != message_start() {
             queue.message_start = message_start();

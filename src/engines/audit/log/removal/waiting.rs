@@ -49,10 +49,10 @@ WHERE (e.people, e.id) = (c.people, c.id) AND NOT EXISTS (
 const IS_ANY_DEFERRED: &str =
     "SELECT true FROM community_state.erasure WHERE searched_at = '-infinity' LIMIT 1";
 
-const MAY_NEED_KEY: &str = "
+const IS_ANY_DEFERRED_WITHOUT_DELAY: &str = "
 SELECT true FROM community_state.erasure e
-WHERE searched_at = '-infinity' AND ($1::regclass = ANY (array_remove(tables, people)) OR NOT EXISTS (
-    SELECT FROM community_state.waiting_erasure w WHERE (w.people, w.id) = (e.people, e.id)))
+WHERE searched_at = '-infinity' AND NOT EXISTS (
+    SELECT FROM community_state.waiting_erasure w WHERE (w.people, w.id) = (e.people, e.id))
 LIMIT 1";
 
 pub struct WaitingPerson {
@@ -108,17 +108,15 @@ pub fn cancel(tables: &[Oid], ids: Vec<String>) {
     }
 }
 
-/// Checks whether an erasure that has not run yet may need a reference to any row of `parent` to
-/// find a person's rows. After a legal hold, that is assumed for every table. With `erase_after`,
-/// somebody is waiting most of the time, so only the tables with rows of these people count, such as
-/// `orders`. Their own table does not count, because [`all`] tells which of its rows are needed.
-pub fn may_need_any_key_to(parent: Oid) -> bool {
-    let is_needed = || {
+/// Checks whether a person's erasure has not run yet although `erase_after` does not delay it. That
+/// is so from a deletion under a legal hold until the first `maintain()` after the hold is lifted.
+pub fn is_any_overdue() -> bool {
+    let read = || {
         if state::has_table(TABLE) {
-            query::is_true(Uncached(MAY_NEED_KEY), &[parent.into()])
+            query::is_true(Uncached(IS_ANY_DEFERRED_WITHOUT_DELAY), &[])
         } else {
             query::is_true(IS_ANY_DEFERRED, &[])
         }
     };
-    state::as_owner_of("erasure", is_needed) == Some(true)
+    state::as_owner_of("erasure", read) == Some(true)
 }
