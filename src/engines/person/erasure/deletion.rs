@@ -57,7 +57,8 @@ struct DeletedPeople {
     transaction: Option<TransactionId>,
     deleted: Vec<Deleted>,
     /// The cached links of each table of people (`None` is `auth.users`). Reading the map is slow,
-    /// so the deletions within one query from the client share the result, unless DDL intervenes.
+    /// so the deletions and undos within one query from the client share the result, unless DDL
+    /// intervenes.
     links: HashMap<Option<Oid>, Rc<[Link]>>,
     message_start: TimestampTz,
 }

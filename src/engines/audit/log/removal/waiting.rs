@@ -108,8 +108,9 @@ pub fn cancel(tables: &[Oid], ids: Vec<String>) {
     }
 }
 
-/// Checks whether a person's erasure has not run yet although `erase_after` does not delay it. That
-/// is so from a deletion under a legal hold until the first `maintain()` after the hold is lifted.
+/// Checks whether a person's erasure has not run yet although `erase_after` does not delay it.
+/// Either the person was deleted under a legal hold, or [`take_due`] has ended the delay and
+/// `maintain()` has not yet erased the person.
 pub fn is_any_overdue() -> bool {
     let read = || {
         if state::has_table(TABLE) {

@@ -17,7 +17,8 @@ use std::collections::HashSet;
 
 /// The references that a reinserted row must not replace with NULL.
 pub enum NeededReferences {
-    /// A legal hold has deferred erasures, for which any reference is assumed to be needed.
+    /// The log is under a legal hold, or a deferred erasure is due and has not run yet. Any
+    /// reference is then assumed to be needed.
     All,
     /// Only `erase_after` delays erasures. There is one item for each table with waiting people.
     OfWaitingPeople(Vec<WaitingErasures>),
