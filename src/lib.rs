@@ -8,6 +8,7 @@
 //!
 //! - [`engines`]: the features that can be configured on a table. [`attachment`] has their shared
 //!   code.
+//! - [`undo`]: `revert_changes` and the other functions that undo audited changes.
 //! - [`ddl`]: the event triggers that keep those features working through schema migrations.
 //! - [`installer`]: installs, compares, migrates and removes modules.
 //! - [`status`]: `status()`, `maintain()` and `metrics()`.
@@ -38,6 +39,7 @@ mod sql_files;
 mod state;
 mod status;
 mod text;
+mod undo;
 
 ::pgrx::pg_module_magic!(name, version);
 

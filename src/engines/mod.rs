@@ -25,18 +25,10 @@ use crate::attachment::{lost_rules, stored_rules};
 use crate::error::required;
 use crate::pg::arguments::{Appended, Document, Regclass, Texts};
 use crate::pg::catalog::lookup::RelationName;
-use crate::pg::limited::{MB, NameList, Short};
 use crate::pg::query::Snapshot;
-use crate::pg::rows::changed_rows::RowSide;
-use crate::pg::rows::jsonb_argument::JsonbArgument;
-use crate::pg::rows::jsonb_text::JsonbText;
 use audit::recording::leaks;
 use audit::recording::setup::{self, RecordingRequest};
 use audit::tables::selection::TablesRequest;
-use audit::undo::arguments::{UndoMode, UndoRequest, UndoSelection};
-use audit::undo::call::undo;
-use audit::undo::restore::{self, RestoreRequest};
-use audit::undo::revert;
 use person::map::link::Link;
 use person::spec::Role;
 use pgrx::prelude::*;
@@ -165,146 +157,6 @@ fn audit_tables(
             one.note,
         )
     }))
-}
-
-#[pg_extern]
-fn undo_transaction(
-    target: Option<Regclass>,
-    entry: Option<Short>,
-) -> TableIterator<
-    'static,
-    (
-        name!(table_name, String),
-        name!(key, Option<String>),
-        name!(operation, Option<&'static str>),
-    ),
-> {
-    let _snapshot = Snapshot::PerQuery.enter();
-    let target = required(target, "target");
-    let entry = required(entry, "entry");
-    let request = UndoRequest {
-        target: target.oid(),
-        selection: UndoSelection::Entry(&entry),
-        keep_later: &[],
-        skip: &[],
-        mode: UndoMode::Transaction,
-        apply_waiting_writes,
-    };
-    let rows = undo(&request, &all()).rows.into_iter();
-    TableIterator::new(rows.map(|row| {
-        let operation = row.written_operation();
-        (row.table, row.key, operation)
-    }))
-}
-
-#[pg_extern]
-fn undo_changes(
-    target: Option<Regclass>,
-    entry: default!(Option<Short>, "NULL"),
-    context: default!(Option<Short>, "NULL"),
-    keep_later: default!(Option<NameList>, "'{}'"),
-    skip: default!(Option<NameList>, "'{}'"),
-) -> TableIterator<
-    'static,
-    (
-        name!(table_name, String),
-        name!(key, Option<String>),
-        name!(operation, Option<&'static str>),
-        name!(kept, Vec<String>),
-    ),
-> {
-    let _snapshot = Snapshot::PerQuery.enter();
-    let request = UndoRequest {
-        target: required(target, "target").oid(),
-        selection: UndoSelection::of("undo_changes", entry.as_deref(), context.as_deref()),
-        keep_later: &required(keep_later, "keep_later").0,
-        skip: &required(skip, "skip").0,
-        mode: UndoMode::Changes,
-        apply_waiting_writes,
-    };
-    let rows = undo(&request, &all()).rows.into_iter();
-    TableIterator::new(rows.map(|row| {
-        let operation = row.written_operation();
-        (row.table, row.key, operation, row.kept)
-    }))
-}
-
-#[pg_extern]
-fn revert_changes(
-    target: Option<Regclass>,
-    entry: default!(Option<Short>, "NULL"),
-    context: default!(Option<Short>, "NULL"),
-    dry_run: default!(Option<bool>, "false"),
-    confirm: default!(Option<NameList>, "'{}'"),
-) -> TableIterator<
-    'static,
-    (
-        name!(table_name, String),
-        name!(key, Option<String>),
-        name!(action, &'static str),
-        name!(columns, Vec<String>),
-        name!(outcome, &'static str),
-        name!(later_entry, Option<String>),
-        name!(later_actor, Option<String>),
-        name!(later_context, Option<String>),
-        name!(confirm_with, Option<String>),
-    ),
-> {
-    let _snapshot = Snapshot::PerQuery.enter();
-    let request = UndoRequest {
-        target: required(target, "target").oid(),
-        selection: UndoSelection::of("revert_changes", entry.as_deref(), context.as_deref()),
-        keep_later: &[],
-        skip: &[],
-        mode: UndoMode::Revert,
-        apply_waiting_writes,
-    };
-    let confirmed = required(confirm, "confirm").0;
-    revert::require_known_confirmations(&confirmed);
-
-    let lines = if required(dry_run, "dry_run") {
-        revert::preview(&request, &all())
-    } else {
-        revert::revert(&request, &all(), &confirmed)
-    };
-    TableIterator::new(lines.into_iter().map(|line| {
-        let later = line.later.as_deref();
-        (
-            line.table,
-            line.key,
-            line.action,
-            line.columns,
-            line.outcome,
-            later.map(|entry| entry.id.clone()),
-            later.and_then(|entry| entry.actor.clone()),
-            later.and_then(|entry| entry.context.clone()),
-            line.confirm_with,
-        )
-    }))
-}
-
-#[pg_extern]
-fn restore_row(
-    target: Option<Regclass>,
-    key: Option<Short>,
-    entry: Option<Short>,
-    overrides: default!(Option<JsonbArgument>, "'{}'"),
-    before: default!(Option<bool>, "false"),
-) -> JsonbText {
-    let _snapshot = Snapshot::PerQuery.enter();
-    let request = RestoreRequest {
-        table: required(target, "target").oid(),
-        key: &required(key, "key"),
-        entry: &required(entry, "entry"),
-        overrides: &required(overrides, "overrides").text(16 * MB),
-        side: if required(before, "before") {
-            RowSide::Old
-        } else {
-            RowSide::New
-        },
-        apply_waiting_writes,
-    };
-    JsonbText(restore::restore(&request, &all()))
 }
 
 #[pg_extern]

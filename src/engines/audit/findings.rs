@@ -5,7 +5,7 @@
 //! - note: metadata in the log's hash chain `~notes`, such as a rename
 //! - side tables: `<log>_seal` and `<log>_head`, which store the hash chains
 
-use super::access;
+use super::log::access;
 use super::log::note::{self, Note, NoteEvent};
 use super::log::proof::verify;
 use super::log::setup::{auditor, create};

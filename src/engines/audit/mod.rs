@@ -22,10 +22,11 @@
 //!   retained, packed into fewer rows.
 //!
 //! `recording` writes an entry when an audited table changes. `log` seals, verifies, exports and
-//! erases entries. `history` reconstructs earlier versions of a row, and `undo` reverts changes.
-//! `log_copies` erases logged values for retention policies and personal data erasure. The last
-//! three share the reader in `reading`. `tables` implements `audit_tables`, and `exposure` detects
-//! logged passwords and roles that can read other tenants' entries.
+//! erases entries. `history` reconstructs earlier versions of a row, and `log_copies` erases logged
+//! values for retention policies and personal data erasure. Both share the reader in `reading` with
+//! `src/undo/`. `tables` implements `audit_tables`, and `exposure` detects logged passwords and
+//! roles that can read other tenants' entries. `docs/architecture.md` shows which of these folders
+//! may import which.
 //!
 //! # The steps of one write
 //!
@@ -52,14 +53,13 @@
 //! Verification and exports check that their snapshot is younger than any rewrite
 //! (`pg/transaction/rewrite.rs`).
 
-mod access;
 mod compat;
-mod detach;
 pub mod exposure;
 pub mod findings;
 mod history;
 pub mod log;
 pub mod log_copies;
+mod operation;
 mod reading;
 pub mod recording;
 pub mod slices;
@@ -67,14 +67,24 @@ mod source;
 pub mod spec;
 pub mod tables;
 mod triggers;
-pub mod undo;
+
+// `src/undo/` uses only these items and `spec`. `scripts/check-house` enforces that.
+pub use history::{audited_row::AuditedRow, order::has_pseudonym, reader::HistoryReader};
+pub use history::{spelling, version};
+pub use log::removal::{postponed, waiting};
+pub use log::{ENTRY_SETTINGS, KeyType, Log, OpenLog, TEXT_SETTINGS, table_name};
+pub use log::{note::is_on_hold, setup::create::erases_accounts};
+pub use operation::Operation;
+pub use reading::{entry, image, key, layout, notes, scope};
+pub use recording::{current_log, images, is_on as is_recorded, mapping::is_string, tables_of};
+pub use source::Source;
 
 use crate::error::{self, required};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog;
 use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::{attempt, message};
-use access::{auditable, owned};
+use log::access::{self, auditable, owned};
 use log::note::NoteEvent;
 use log::proof::checkpoint::{self, Checkpoint};
 use log::proof::export::{Export, Since};
@@ -83,8 +93,10 @@ use log::proof::verify;
 use log::removal::{everywhere, prune};
 use log::sealing::{seal, seal_shape};
 use log::setup::{create, key_sequence};
-use log::{Log, find, options, personal};
+use log::{find, options, personal};
+use log_copies::erase;
 use pgrx::prelude::*;
+use tables::detach;
 
 #[pg_extern]
 fn create_audit_log(
@@ -233,6 +245,22 @@ fn erase_audit_actor(
     TableIterator::new(everywhere::erase_from(
         access::owned_for_erasure(log),
         &person,
+    ))
+}
+
+#[pg_extern]
+fn erase_audit_record(
+    target: Option<Regclass>,
+    key: Option<&str>,
+    log: default!(Option<Regclass>, "NULL"),
+) -> TableIterator<'static, (name!(erased, i64), name!(kept, i64))> {
+    let _snapshot = Snapshot::PerQuery.enter();
+    let target = required(target, "target");
+    let key = required(key, "key");
+    TableIterator::once(erase::erase_record(
+        target.oid(),
+        key,
+        log.map(Regclass::oid),
     ))
 }
 

@@ -6,7 +6,7 @@
 //! - lane: one of a chain's parallel subchains, which let transactions commit concurrently
 //! - fault: a verification failure that `verify_audit` reports
 
-use super::access;
+use super::log::access;
 use super::log::note::Fill;
 use super::log::proof::scope::ProofScope;
 pub use super::log::proof::scope::Range;

@@ -2,15 +2,16 @@
 //! values `erase_audit_actor` leaves behind: an added `client_ip` that is not in the log's list
 //! `erasable`, and an actor column whose type is a domain.
 
-use super::accepted;
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::{Fix, select};
 use crate::attachment::guard;
 use crate::attachment::literal::text_array;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::Log;
+use crate::engines::audit::log::accepted;
+use crate::engines::audit::log::access;
 use crate::engines::audit::log::sealing::stamps;
-use crate::engines::audit::{access, tables};
+use crate::engines::audit::tables;
 use crate::pg::catalog::{self, Column, column_value, columns, quote_ident};
 use pgrx::pg_sys;
 

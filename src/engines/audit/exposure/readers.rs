@@ -1,9 +1,9 @@
 //! Reports roles that can bypass an audited table's row-level security by reading its audit log.
 //! Skips a log that has row-level security enabled, whatever its policies allow.
 
-use super::accepted;
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
+use crate::engines::audit::log::accepted;
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::recording::OwnRecording;
 use crate::pg::query;

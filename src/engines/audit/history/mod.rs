@@ -6,12 +6,10 @@
 //!
 //! [`instant`] decides which entries had taken effect at a given time, and [`replay`] applies them
 //! to rebuild a [`row`] or a whole [`table`]. [`version`] rebuilds a row for `restore_row`.
-//! [`feed`] lists the changes of many rows page by page, and [`erase`] removes a row's logged
-//! values.
+//! [`feed`] lists the changes of many rows page by page.
 
 pub(super) mod audited_row;
 mod column_trail;
-pub(super) mod erase;
 mod eulerian_trail;
 mod feed;
 pub(super) mod former_logs;
@@ -23,10 +21,10 @@ pub(super) mod reader;
 mod removals;
 mod replay;
 mod row;
-pub(super) mod spelling;
+pub mod spelling;
 mod statements;
 mod table;
-pub(super) mod version;
+pub mod version;
 
 use super::reading::entry::timestamp;
 use super::reading::image::{self, Image};
@@ -151,22 +149,6 @@ fn audit_row_at(
 ) -> Option<JsonbText> {
     let _snapshot = Snapshot::showing_own_writes().enter();
     row::row_at(&find(target, key, log), required(at, "at")).map(jsonb)
-}
-
-#[pg_extern]
-fn erase_audit_record(
-    target: Option<Regclass>,
-    key: Option<&str>,
-    log: default!(Option<Regclass>, "NULL"),
-) -> TableIterator<'static, (name!(erased, i64), name!(kept, i64))> {
-    let _snapshot = Snapshot::PerQuery.enter();
-    let target = required(target, "target");
-    let key = required(key, "key");
-    TableIterator::once(erase::erase_record(
-        target.oid(),
-        key,
-        log.map(Regclass::oid),
-    ))
 }
 
 #[pg_extern(stable)]

@@ -10,10 +10,10 @@
 //! pruning. Each migration of the audited columns begins a new, numbered *column version*.
 
 use super::reader::HistoryReader;
+use crate::engines::audit::operation::Operation;
 use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::Image;
 use crate::engines::audit::reading::timeline::ChangeKind;
-use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::source::Source;
 use std::collections::BTreeSet;
 

@@ -3,7 +3,7 @@
 
 use super::audited_row::AuditedRow;
 use crate::engines::audit::log::{ENTRY_SETTINGS, table_name};
-use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::operation::Operation;
 use crate::engines::audit::source::Source;
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, Column, quote_ident, quote_literal};

@@ -10,6 +10,9 @@
 //! This file reads a log's definition from its triggers and the catalog, and caches it as a
 //! [`Log`]. Generated SQL gives the log the alias `l`, and its seals the alias `s`.
 
+pub mod accepted;
+pub mod access;
+pub mod column_name;
 pub mod columns;
 mod feature;
 pub mod find;

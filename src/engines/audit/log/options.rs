@@ -5,6 +5,7 @@
 //! erasure of deleted people. Changes of `keep` and `hold` are additionally written as notes:
 //! tamper-evident metadata in the log's hash chain `~notes`.
 
+use super::accepted;
 use super::note::{self, NoteEvent, Terms};
 use super::proof::pruned_ranges::PruningHistory;
 use super::removal::waiting;
@@ -13,7 +14,6 @@ use super::setup::auditor;
 use super::{LANES, Log};
 use crate::attachment::module_script;
 use crate::attachment::options::{self, OptionDefinition};
-use crate::engines::audit::exposure::accepted;
 use crate::pg::context::with_settings;
 use crate::pg::library;
 use crate::pg::query::{self, Snapshot};

@@ -9,10 +9,10 @@
 //! one GIN index on all lists, and so has the log of a module.
 
 use super::Log;
+use super::access;
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
 use crate::attachment::{guard, module_script};
-use crate::engines::audit::access;
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::quote_ident;
 use crate::pg::catalog::trigger_cache::{Cacheable, Cached, TriggerCache};

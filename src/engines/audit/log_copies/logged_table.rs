@@ -6,9 +6,9 @@
 //! table's audit triggers, and notes are the log's metadata on events such as renames.
 
 use crate::attachment::table::Table;
-use crate::engines::audit::access;
 use crate::engines::audit::history::reader::HistoryReader;
 use crate::engines::audit::log::Log;
+use crate::engines::audit::log::access;
 use crate::engines::audit::log::note::{self, TableIdentity};
 use crate::engines::audit::log::options;
 use crate::engines::audit::log::personal::ValueFormat;

@@ -9,11 +9,13 @@
 //! [`entries`] reads and erases them by key. [`live`] looks keys up in the table, and [`earlier`]
 //! traces rows to their previous primary keys. [`deleted_keys`] scans a log for deleted rows, and
 //! [`stopped`] finds the logs of a table that is no longer audited. [`repetition`] stores the
-//! erasures that a transaction must repeat at its commit.
+//! erasures that a transaction must repeat at its commit. [`erase`] implements
+//! `erase_audit_record`.
 
 pub mod deleted_keys;
 pub mod earlier;
 pub mod entries;
+pub(super) mod erase;
 pub mod live;
 pub mod logged_table;
 pub mod repetition;
@@ -27,7 +29,6 @@ pub use super::source::Source;
 pub use super::spec::key_columns;
 
 use self::logged_table::LoggedTable;
-use super::history::erase;
 use super::history::reader::HistoryReader;
 use super::spec::{AuditLog, Recording};
 use crate::attachment::literal::{document, text_array};

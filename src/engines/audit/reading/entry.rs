@@ -8,7 +8,7 @@
 use super::image::Image;
 use super::layout::EntryLayout;
 use super::names::TableAlias;
-use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::operation::Operation;
 use crate::pg::query::Record;
 use pgrx::datum::TimestampWithTimeZone;
 use std::rc::Rc;

@@ -9,7 +9,6 @@
 //! metadata, which [`notes`] caches. From these notes, each table in a log's [`scope`] gets a
 //! [`timeline`], with its previous [`names`] and [`columns`].
 
-pub mod column_name;
 pub mod columns;
 pub mod entry;
 pub mod image;

@@ -7,7 +7,6 @@
 
 use super::entry_sql::{EntrySql, InsertVariant, ROWS, arguments};
 use super::mapping;
-use super::operation::Operation;
 use super::person_columns::PersonColumns;
 use super::row_inputs::RowInputs;
 use crate::attachment::argument;
@@ -17,6 +16,7 @@ use crate::engines::audit::log::sealing::append::DirectEntry;
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::setup::key_sequence;
 use crate::engines::audit::log::{DATE_SETTINGS, ENTRY_SETTINGS, Log};
+use crate::engines::audit::operation::Operation;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Recording, key_columns};
 use crate::error;

@@ -14,9 +14,9 @@
 
 use super::images::{self, ImageColumn};
 use super::mapping::{self, InsertColumn};
-use super::operation::Operation;
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::note::TableIdentity;
+use crate::engines::audit::operation::Operation;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::pg::catalog::{lookup, quote_ident, quote_literal};

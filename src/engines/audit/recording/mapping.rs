@@ -4,10 +4,10 @@
 //! log) gets the acting user, the changed row's primary key, and a copy of its `tenant_id`. The
 //! mapping is part of a recording, the configuration of one table's audit triggers.
 
-use super::operation::Operation;
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::note::TableIdentity;
 use crate::engines::audit::log::personal::ValueFormat;
+use crate::engines::audit::operation::Operation;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
 use crate::error;

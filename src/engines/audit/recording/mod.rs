@@ -27,7 +27,6 @@ pub mod images;
 pub mod key;
 pub mod leaks;
 pub mod mapping;
-pub mod operation;
 pub mod options;
 mod person_columns;
 mod row_inputs;

@@ -4,8 +4,8 @@
 
 use super::entry_sql::{EntrySql, Input};
 use super::images::LARGE;
-use super::operation::Operation;
 use super::unfit_json::{self, JsonProbe};
+use crate::engines::audit::operation::Operation;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;

@@ -7,7 +7,7 @@ use crate::attachment::literal::text_array;
 use crate::attachment::secrets::NameLists;
 use crate::attachment::table::Table;
 use crate::attachment::{secrets, store};
-use crate::engines::audit::exposure::accepted;
+use crate::engines::audit::log::accepted;
 use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog::types::PgType;

@@ -5,7 +5,7 @@
 
 use super::erase::erase_subjects;
 use super::subjects::ErasureSubjects;
-use crate::engines::audit::access;
+use crate::engines::audit::log::access;
 use crate::engines::audit::log::options::ON_HOLD;
 use crate::engines::audit::log::{Log, note, personal};
 use crate::pg::claims;

@@ -1,0 +1,198 @@
+//! Implements `erase_audit_record`, which removes the values of one row from its audit entries
+//! (rows of the log). It covers the table's current log, and the logs that it used before.
+
+use crate::attachment::table::Table;
+use crate::engines::audit::history::audited_row::AuditedRow;
+use crate::engines::audit::history::reader::HistoryReader;
+use crate::engines::audit::history::{former_logs, spelling};
+use crate::engines::audit::log::access;
+use crate::engines::audit::log::note::GapCause;
+use crate::engines::audit::log::removal::subjects::ErasureSubjects;
+use crate::engines::audit::log::removal::{erase::erase_subjects, postponed};
+use crate::engines::audit::log::sealing::{seal, stamps};
+use crate::engines::audit::log::{Log, personal};
+use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::engines::audit::log_copies::repetition;
+use crate::engines::audit::log_copies::{earlier, entries};
+use crate::engines::audit::reading::timeline::Timeline;
+use crate::engines::audit::recording;
+use crate::pg::catalog;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use pgrx::pg_sys::Oid;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+/// Returns the number of the row's entries that were erased, and the number that still have values.
+/// `log` limits the erasure to one log. Raises an error if a log defers erasures for a legal hold.
+pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, i64) {
+    let readers = match log {
+        Some(_) => vec![HistoryReader::of(table, log)],
+        None => all_readers(table),
+    };
+    if let Some(log) = log {
+        catalog::require_own_table(log);
+    }
+    if let Some(reader) = readers
+        .iter()
+        .find(|reader| postponed::defers_erasures(&reader.log))
+    {
+        postponed::refuse(&reader.log);
+    }
+    let logs: Vec<_> = readers.iter().map(|reader| reader.log.table).collect();
+    access::require_any_owned(&logs);
+    let counts = erase_records(&readers, &[key.to_owned()]);
+
+    if let Some(reader) = readers.into_iter().find(|reader| reader.is_current_log) {
+        let row = spelling::as_in_table(AuditedRow::new(reader, key));
+        repetition::erase_rows_at_commit(table, row.key.ids);
+    }
+    counts
+}
+
+/// Erases the rows with these `keys` from each reader's log. Returns the numbers of erased entries
+/// and of entries that still have values. If a log defers erasures for a legal hold, they are
+/// queued until the hold is lifted, and not counted. An earlier log that the current user does not
+/// own is skipped with a warning.
+pub fn erase_records(readers: &[Rc<HistoryReader>], keys: &[String]) -> (i64, i64) {
+    let mut sum = (0, 0);
+    for reader in readers {
+        if reader.is_current_log {
+            catalog::require_own_table(reader.log.table);
+        } else if !access::owns(reader.log.table) {
+            access::warn_of_erasure(reader.log.table);
+            continue;
+        }
+
+        let records = keys.iter().map(|key| AuditedRow::new(reader.clone(), key));
+        let records = records
+            .map(spelling::as_in_table)
+            .flat_map(spelling::as_in_log);
+        let records: Vec<_> = records.collect();
+        let logged = LoggedTable::of(reader.clone());
+        let earlier = earlier_entries(&logged, reader.table, &records);
+
+        if postponed::defers_erasures(&reader.log) {
+            records.iter().for_each(postpone);
+            for (key, entries) in &earlier {
+                postponed::add(&reader.log, &personal::record(key), Some(entries));
+            }
+            continue;
+        }
+
+        let (erased, kept) = erase(reader, &records);
+        sum = (sum.0 + erased, sum.1 + kept);
+        if !earlier.is_empty() {
+            let (erased, kept) = entries::erase(&logged, &earlier);
+            sum = (sum.0 + erased, sum.1 + kept);
+        }
+    }
+    sum
+}
+
+/// Returns a reader for the table's current log, and one for each log in which its auditing was
+/// stopped. Dropping the audit triggers counts as a stop only in a log that the extension created.
+/// It does not save the column mapping, without which reading a custom log could fail the erasure.
+pub fn all_readers(table: Oid) -> Vec<Rc<HistoryReader>> {
+    let present = recording::current_log(table);
+    let mut readers = Vec::new();
+    if present.is_some() {
+        readers.push(HistoryReader::of(table, None));
+    }
+    let names = readers
+        .first()
+        .map(|reader| reader.timeline.aliases.clone())
+        .unwrap_or_default();
+    let tables = recording::with_partitions(table);
+
+    // Skip a damaged log, so that it does not prevent erasure from the others. A lock timeout or a
+    // deadlock is raised, because that log may contain the values to erase.
+    let has_left = |log: &Oid| {
+        attempt_unless_locked(|| {
+            let log = Log::open(*log);
+            let timeline = Timeline::read(&log, &tables, &names);
+            let mut breaks = timeline.breaks.iter();
+            let lost_triggers = breaks.any(|one| one.cause == Some(GapCause::TriggersOff));
+            timeline.left.is_some() || (lost_triggers && stamps::is_default_log(&log))
+        })
+        .unwrap_or(false)
+    };
+    let former = former_logs::all()
+        .into_iter()
+        .filter(|log| Some(*log) != present)
+        .filter(has_left);
+    readers.extend(former.map(|log| HistoryReader::new(table, Some(log), &names).into()));
+
+    if readers.is_empty() {
+        // No log knows the table, so this call raises the error that it is not audited.
+        vec![HistoryReader::of(table, None)]
+    } else {
+        readers
+    }
+}
+
+/// Returns the ids of the row's entries. An erasure is limited to them, because rows of other
+/// tables in the same log can have the same key.
+fn own_entries(audited_row: &AuditedRow) -> BTreeSet<String> {
+    audited_row
+        .unparsed_changes()
+        .into_iter()
+        .map(|change| change.id)
+        .collect()
+}
+
+/// Returns the ids of the rows' entries from before a migration replaced the table's primary key,
+/// grouped by the key under which they were logged. Omits those that cannot be traced, as when the
+/// migration recomputed the key.
+fn earlier_entries(
+    logged: &LoggedTable,
+    table: Oid,
+    rows: &[AuditedRow],
+) -> BTreeMap<String, BTreeSet<String>> {
+    let keys: Vec<_> = rows.iter().flat_map(|row| row.key.ids.clone()).collect();
+    let mut by_key = BTreeMap::<_, BTreeSet<_>>::new();
+    let present = logged.timeline().former_keys.len();
+    let found = earlier::entries(logged, &Table::existing(table), &keys).into_values();
+    for entry in found.flat_map(|mut periods| periods.remove(&present).unwrap_or_default()) {
+        by_key
+            .entry(entry.key.unwrap_or_default())
+            .or_default()
+            .insert(entry.id);
+    }
+    by_key
+}
+
+fn postpone(audited_row: &AuditedRow) {
+    let own = own_entries(audited_row);
+    for id in &audited_row.key.ids {
+        postponed::add(&audited_row.reader.log, &personal::record(id), Some(&own));
+    }
+}
+
+fn erase(reader: &Rc<HistoryReader>, rows: &[AuditedRow]) -> (i64, i64) {
+    let log = &reader.log;
+    seal::with_changes_allowed(log, || {
+        let mut records = BTreeMap::new();
+        for row in rows {
+            let own = own_entries(row);
+            for id in &row.key.ids {
+                records.insert(personal::record(id), own.clone());
+            }
+        }
+
+        let is_of_table = &LoggedTable::of(reader.clone()).is_own;
+        let erased = erase_subjects(
+            log,
+            &ErasureSubjects::Chosen {
+                records,
+                is_of_table,
+            },
+        );
+
+        let changes = rows.iter().flat_map(AuditedRow::unparsed_changes);
+        let kept = changes.filter(|change| change.old.is_some() || change.new.is_some());
+        (
+            erased,
+            kept.map(|change| change.id).collect::<BTreeSet<_>>().len() as i64,
+        )
+    })
+}

@@ -1,0 +1,147 @@
+//! Finds the rows that an undo cannot delete, because other rows have come to reference them.
+//!
+//! A *write* is the INSERT, UPDATE or DELETE that reverts one row. The referencing rows are read as
+//! their table's owner, so that row-level security hides none that a cascade would delete.
+
+use super::conflicts::{Conflicts, Resolution};
+use crate::attachment::store;
+use crate::attachment::table::Table;
+use crate::engines::audit::images::ImageColumn;
+use crate::engines::audit::spec::Recording;
+use crate::engines::audit::{ENTRY_SETTINGS, Operation};
+use crate::error::undo as errors;
+use crate::pg::catalog::constraints::KeyAction;
+use crate::pg::catalog::{lookup, operators, quote_ident};
+use crate::pg::query;
+use crate::pg::role_switch::RoleSwitch;
+use crate::undo::planning::stay::{StayCause, StayReason};
+use crate::undo::planning::target::UndoTarget;
+use crate::undo::planning::write::UndoWrite;
+use crate::undo::reading::packed_row::PackedRow;
+use crate::undo::writing::constraints::TargetForeignKey;
+use std::collections::HashSet;
+
+/// Adds a conflict if the undo would delete a row that is still referenced through `key`, such as a
+/// post that has since got a comment. Reverting a referenced key counts too, under ON UPDATE SET
+/// NULL or SET DEFAULT. Ignores children that the undo itself deletes or moves to another parent.
+pub fn find(
+    key: &TargetForeignKey,
+    targets: &[UndoTarget],
+    writes: &[UndoWrite],
+    conflicts: &mut Conflicts,
+) {
+    let (Some(index), Some(child)) = (key.parent_target, Table::of(key.constraint.table)) else {
+        return;
+    };
+
+    let leaves = |write: &&UndoWrite| match write.operation {
+        Operation::Update => {
+            key.constraint.on_update == KeyAction::Reset && write.changes(&key.parent_columns)
+        }
+        other => other == Operation::Delete,
+    };
+    let parent = &targets[index];
+    let parents = writes.iter().filter(|write| write.table == index);
+    let parents: Vec<_> = parents.filter(leaves).collect();
+    if parents.is_empty() {
+        return;
+    }
+
+    // A revert reports the entry that added the child, so it needs the key even of a child table
+    // that it does not write.
+    let described;
+    let child_target = match key.child_target {
+        Some(index) => Some(&targets[index]),
+        None if parent.is_reverted() && store::has::<Recording>(child.oid) => {
+            described = UndoTarget::of(child.oid, &Recording::default(), &[]);
+            Some(&described)
+        }
+        None => None,
+    };
+    let child_key = child_target.map_or("NULL".to_owned(), |target| {
+        target.image(&target.key, ImageColumn::logged)
+    });
+    let moved = writes
+        .iter()
+        .filter(|write| Some(write.table) == key.child_target && write.changes(&key.child_columns));
+    let moved: HashSet<_> = moved
+        .map(|write| targets[write.table].key_of(&write.live))
+        .collect();
+
+    let refers = key
+        .child_columns
+        .iter()
+        .zip(&key.parent_columns)
+        .map(|(own, referred)| {
+            let referred_type = parent.columns[referred].base_type;
+            let own_type = child
+                .column(own)
+                .map_or(referred_type, |column| column.base_type);
+            format!(
+                "r.{} {} k.{}",
+                quote_ident(own),
+                operators::qualified_equal(own_type, referred_type),
+                quote_ident(referred)
+            )
+        });
+    let sql = format!(
+        "SELECT u.place, {} FROM unnest($1) WITH ORDINALITY u (key, place), {}, {} {} r WHERE {} LIMIT {}",
+        child_key,
+        parent.record("u.key", "k", &key.parent_columns),
+        if lookup::is_partitioned(child.oid) {
+            ""
+        } else {
+            "ONLY"
+        },
+        child.name,
+        refers.collect::<Vec<_>>().join(" AND "),
+        if parent.keeps_rows {
+            "ALL".to_owned()
+        } else {
+            (moved.len() + 1).to_string()
+        }
+    );
+
+    let values: Vec<_> = parents
+        .iter()
+        .map(|write| parent.encode(&write.live, &key.parent_columns))
+        .collect();
+    let mut refused = None;
+    RoleSwitch::restricted(child.owner)
+        .with_settings(&ENTRY_SETTINGS)
+        .run(|| {
+            query::for_each(&sql, &[values.into()], |row| {
+                let child_key = row.text(2).as_deref().and_then(PackedRow::parse);
+                if child_key.as_ref().is_some_and(|key| moved.contains(key)) {
+                    return;
+                }
+
+                let write = parents[row.value::<i64>(1) as usize - 1];
+                let cause = child_key.map(|row| StayCause {
+                    table: child_target.map_or(child.oid, |target| target.table.oid),
+                    row,
+                    columns: key.child_columns.clone(),
+                });
+                // Without `table.*`, one referenced parent refuses the undo, so keep only one. With
+                // it, each referenced parent stays.
+                if !conflicts.accept(parent, &write.expected, StayReason::Referenced, cause) {
+                    refused = Some(write);
+                }
+            })
+        });
+
+    if let Some(write) = refused {
+        let resolution = if store::has::<Recording>(child.oid) {
+            Resolution::KeepChangedRow
+        } else {
+            Resolution::KeepForUnauditedChild
+        };
+        conflicts.add(
+            errors::referred_row,
+            parent,
+            &write.expected,
+            &format!("it has gained rows of {} that refer to it", child.name),
+            resolution,
+        );
+    }
+}

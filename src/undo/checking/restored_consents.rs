@@ -1,0 +1,311 @@
+//! Decides which of the consents that an undo has restored the table's owner may confirm.
+//!
+//! A script suspends all users, which ends their consent to a benchmark, and the owner undoes that.
+//! Ada's consent cannot be confirmed if she was the script's actor, or if a column that her consent
+//! reads has changed since. Her row is then a conflict. A yes in a mutual choice is treated alike,
+//! and must not revive a match that has ended.
+//!
+//! A suspended person consents neither before nor after the undo. It must still not overwrite a
+//! later withdrawal of hers, or she would count as consenting once the suspension ends.
+
+use super::confirmations::Confirmation;
+use super::conflicts::Conflicts;
+use super::consent::{ConsentChange, ConsentEffect, folded_key};
+use super::staying::StayingRows;
+use crate::attachment::feature::ConsentRule;
+use crate::engines::audit::{Operation, has_pseudonym};
+use crate::error::{self, undo as errors};
+use crate::pg::query::Snapshot;
+use crate::undo::arguments::{UndoArguments, UndoMode};
+use crate::undo::planning::consent_source::with_all_inputs;
+use crate::undo::planning::plan;
+use crate::undo::planning::stay::{Stay, StayCause, StayReason};
+use crate::undo::planning::target::UndoTarget;
+use crate::undo::reading::activity::{ChangeSource, LogActivity};
+use crate::undo::reading::entries::UndoEntry;
+use crate::undo::reading::packed_row::PackedRow;
+use crate::undo::writing::writer::UndoWriter;
+use pgrx::pg_sys::Oid;
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::hash::Hash;
+use std::rc::Rc;
+
+const CHANGED_SINCE: &str = "the person's consent or choice has changed since";
+
+/// Reviews the `changes` of a whole call, and returns the confirmation that they need. The row of a
+/// consent that cannot be confirmed is added to `staying` if the call allows that, and raises
+/// an error otherwise.
+pub fn review(
+    changes: &[ConsentChange],
+    writer: &UndoWriter,
+    log: &LogActivity,
+    arguments: &UndoArguments,
+    staying: &mut StayingRows,
+) -> Option<Confirmation> {
+    let mut by_feature = BTreeMap::<&str, Vec<&ConsentChange>>::new();
+    for change in changes {
+        by_feature
+            .entry(&change.rule.feature)
+            .or_default()
+            .push(change);
+    }
+
+    let mut refusal = None;
+    let mut overwritten = None;
+    let mut restored = HashSet::new();
+    let mut conflicts = Conflicts::default();
+    let mut are_all_own = true;
+    for (feature, changes) in by_feature {
+        let history = ConsentHistory::read(&changes, writer, log);
+        for change in changes {
+            let is_own = history.own.contains(&change.key.to_lowercase());
+            let table = change.row.table.to_string();
+            let objection = match &change.effect {
+                ConsentEffect::Restored { action } => {
+                    refusal.get_or_insert_with(|| errors::consent(&table, action));
+                    restored.insert((feature, &change.key));
+                    are_all_own &= is_own;
+                    history.objection(change)
+                }
+                ConsentEffect::StillMissing if history.may_overwrite_withdrawal(change) => {
+                    overwritten.get_or_insert_with(|| errors::overwritten_withdrawal(&table));
+                    Some(CHANGED_SINCE)
+                }
+                ConsentEffect::StillMissing => {
+                    if is_own {
+                        writer.sent.warn_once(errors::own_change_reverted(&table));
+                    }
+                    None
+                }
+            };
+
+            match objection {
+                Some(_) if change.row.may_stay => leave(change, arguments.mode, staying),
+                Some(reason) => conflicts.add_row(&change.row, reason),
+                None => (),
+            }
+        }
+    }
+
+    if are_all_own && let Some(refusal) = refusal {
+        error::raise(refusal);
+    }
+    if !conflicts.is_empty() {
+        error::raise(conflicts.offer(refusal.or(overwritten)?, arguments));
+    }
+    Some(Confirmation::of_consents(restored.len(), refusal?))
+}
+
+/// Makes the next attempt leave the row of a consent as it is. A revert still updates the columns
+/// that the consent does not read.
+fn leave(change: &ConsentChange, mode: UndoMode, staying: &mut StayingRows) {
+    let row = change.row.id.clone();
+    let cause = StayCause {
+        table: row.table,
+        row: row.key.clone(),
+        columns: change.rule.inputs.clone(),
+    };
+    let stay = Stay::caused_by(StayReason::Consent, cause);
+    if mode == UndoMode::Revert && change.operation == Operation::Update {
+        staying.add_values(row, stay.of_columns(change.columns.clone()));
+    } else {
+        staying.add([(row, stay)]);
+    }
+}
+
+/// What the log shows about one feature's consents. All keys are those of [`folded_key`], and not
+/// primary keys, because a repeated like is a new row.
+#[derive(Default)]
+struct ConsentHistory {
+    /// The consents whose person was the actor of an undone change to them.
+    own: HashSet<String>,
+    /// When a transaction that is not undone last changed each consent's columns.
+    changed_at: HashMap<String, i64>,
+    /// When such a transaction last updated a column that the consent reads, by table, primary key
+    /// as text, and column.
+    updated_at: HashMap<(Oid, String, String), i64>,
+    /// When such a transaction last deleted a row of each consent, by table.
+    deleted_at: HashMap<(Oid, String), i64>,
+    /// When such a transaction last deleted each match.
+    unmatched_at: HashMap<String, i64>,
+    are_matches_audited: bool,
+}
+
+impl ConsentHistory {
+    fn read(changes: &[&ConsentChange], writer: &UndoWriter, log: &LogActivity) -> ConsentHistory {
+        let rule = &changes[0].rule;
+        let mut history = ConsentHistory::default();
+
+        // If no consent and no row was restored, `review` only needs the history of the written
+        // rows. Then search only their entries, by their keys.
+        let is_harmless = changes.iter().all(|one| {
+            one.effect == ConsentEffect::StillMissing && one.operation != Operation::Insert
+        });
+        // A benchmark's consent can also depend on tables that the undo has not written.
+        let attachments = writer.attachments.iter();
+        let others = attachments
+            .filter_map(|one| one.spec.consent_rule(&one.table))
+            .filter(|other| other.feature == rule.feature)
+            .map(|other| Rc::new(with_all_inputs(other)));
+        let mut seen = HashSet::new();
+        for own in others.chain([rule.clone()]) {
+            if seen.insert(own.table) {
+                let rows = changes.iter().filter(|one| one.row.id.table == own.table);
+                let keys =
+                    is_harmless.then(|| rows.filter_map(|one| one.row.key.clone()).collect());
+                history.read_table(&own, keys.as_ref(), log);
+            }
+        }
+
+        if let Some((table, columns)) = &rule.matches {
+            let mut add = |entry: UndoEntry, source| {
+                if source == ChangeSource::Other
+                    && entry.operation == Operation::Delete
+                    && let Some(key) = entry.old.as_ref().and_then(|old| folded_key(old, columns))
+                {
+                    store_latest(&mut history.unmatched_at, key, &entry);
+                }
+            };
+            history.are_matches_audited = log.each_change(*table, &[], None, None, &mut add);
+        }
+        history
+    }
+
+    fn read_table(
+        &mut self,
+        rule: &ConsentRule,
+        keys: Option<&HashSet<String>>,
+        log: &LogActivity,
+    ) {
+        let target = UndoTarget::of(rule.table, &Default::default(), &[]);
+        let mut incomplete = Vec::new();
+        log.each_change(
+            rule.table,
+            &rule.inputs,
+            keys,
+            log.since,
+            &mut |entry, source| {
+                if source == ChangeSource::Other {
+                    self.add_update(rule, &target, &entry);
+                }
+                if !self.add(rule, &entry, source, &PackedRow::default()) {
+                    let logged = entry.key.as_ref().map(|id| plan::key_of_id(&target, id));
+                    let key = target.key_of(&logged.or(entry.new.clone()).unwrap_or_default());
+                    if !key.is_empty() && !key.iter().any(|(_, value)| has_pseudonym(value)) {
+                        incomplete.push((key, entry, source));
+                    }
+                }
+            },
+        );
+
+        // An entry that has only the changed columns, or was erased, does not show its person.
+        if rule
+            .key
+            .iter()
+            .all(|name| target.columns.contains_key(name))
+        {
+            let keys: Vec<_> = incomplete.iter().map(|(key, ..)| key).collect();
+            let rows = Snapshot::Latest.run(|| target.rows(&keys, &rule.key, ""));
+            for ((_, entry, source), live) in incomplete.iter().zip(rows) {
+                self.add(rule, entry, *source, &live.unwrap_or_default());
+            }
+        }
+    }
+
+    fn add_update(&mut self, rule: &ConsentRule, target: &UndoTarget, entry: &UndoEntry) {
+        let (Some(old), Some(new)) = (&entry.old, &entry.new) else {
+            return;
+        };
+        let key = match &entry.key {
+            Some(key) if target.key_of(new).is_empty() => key.clone(),
+            _ => target.key_text(new),
+        };
+        for name in rule
+            .inputs
+            .iter()
+            .filter(|name| old.get(name) != new.get(name))
+        {
+            store_latest(
+                &mut self.updated_at,
+                (rule.table, key.clone(), name.clone()),
+                entry,
+            );
+        }
+    }
+
+    /// Adds an entry, whose missing columns are taken from `live`. Returns whether that identifies
+    /// a consent.
+    fn add(
+        &mut self,
+        rule: &ConsentRule,
+        entry: &UndoEntry,
+        source: ChangeSource,
+        live: &PackedRow,
+    ) -> bool {
+        let actor = entry.origin.actor.as_deref().map(str::to_lowercase);
+        let mut is_identified = false;
+        for image in [&entry.old, &entry.new] {
+            let row = image
+                .as_ref()
+                .map_or(live.clone(), |image| live.with(image));
+            let Some(key) = folded_key(&row, &rule.key) else {
+                continue;
+            };
+            is_identified = true;
+            if source == ChangeSource::Other {
+                if entry.operation == Operation::Delete {
+                    store_latest(&mut self.deleted_at, (rule.table, key.clone()), entry);
+                }
+                store_latest(&mut self.changed_at, key, entry);
+            } else if actor == folded_key(&row, std::slice::from_ref(&rule.person)) {
+                self.own.insert(key);
+            }
+        }
+        is_identified
+    }
+
+    /// Checks whether a write replaces a value that was set again later, or reinserts a row of a
+    /// person who has had one deleted since. A later suspension alone is no such change.
+    fn may_overwrite_withdrawal(&self, change: &ConsentChange) -> bool {
+        let table = change.rule.table;
+        let is_later = |time: Option<&i64>| time.is_some_and(|time| Some(*time) >= change.time);
+        match (change.operation, &change.row.key) {
+            (Operation::Insert, _) => {
+                is_later(self.deleted_at.get(&(table, change.key.to_lowercase())))
+            }
+            (Operation::Update, Some(key)) => change
+                .columns
+                .iter()
+                .any(|name| is_later(self.updated_at.get(&(table, key.clone(), name.clone())))),
+            _ => false,
+        }
+    }
+
+    /// Returns the reason why a restored consent cannot be confirmed, if there is one.
+    fn objection(&self, change: &ConsentChange) -> Option<&'static str> {
+        let key = change.key.to_lowercase();
+        let is_later = |time: &i64| Some(*time) >= change.time;
+        let unmatched_at = change
+            .match_keys
+            .iter()
+            .find_map(|key| self.unmatched_at.get(key));
+
+        if self.own.contains(&key) {
+            Some("the person made this change")
+        } else if self.changed_at.get(&key).is_some_and(is_later) {
+            Some(CHANGED_SINCE)
+        } else if unmatched_at.is_some_and(|time| is_later(time) || change.creates_match) {
+            Some("the pair's match was deleted")
+        } else if change.creates_match && !self.are_matches_audited {
+            Some("it would create a match, and the log cannot show whether that match has ended")
+        } else {
+            None
+        }
+    }
+}
+
+/// An entry without a time counts as the latest.
+fn store_latest<K: Eq + Hash>(times: &mut HashMap<K, i64>, key: K, entry: &UndoEntry) {
+    let latest = times.entry(key).or_insert(i64::MIN);
+    *latest = entry.moment.unwrap_or(i64::MAX).max(*latest);
+}

@@ -1,0 +1,277 @@
+//! In a revert, or with `table.*` in the argument `keep_later`, a conflicting row *stays* as it is,
+//! and so do the rows that depend on it. A *write* is the statement that would revert one row.
+//!
+//! An import inserts `orders`, and their `items` in a second transaction. Order 7 is then shipped.
+//! The undo begins with the newer transaction, so it has deleted the items when it finds that order
+//! 7 stays. The call therefore rolls back and starts again with what it has learned, until no
+//! further row stays. The sets in [`StayingRows`] only grow, so that this ends.
+
+use super::erased::{new_parent, parent_of};
+use crate::engines::audit::Operation;
+use crate::undo::planning::stay::{Stay, StayCauses, StayReason, joined_causes};
+use crate::undo::planning::target::{UndoRowId, UndoTarget};
+use crate::undo::planning::write::UndoWrite;
+use crate::undo::reading::later_entries::LaterEntries;
+use crate::undo::reading::packed_row::PackedRow;
+use crate::undo::revert::json_keys::KeyPath;
+use crate::undo::revert::overview::{ParentKey, TargetFamily};
+use crate::undo::writing::constraints::TargetForeignKey;
+use crate::undo::writing::writer::UndoWriter;
+use pgrx::pg_sys::Oid;
+use std::collections::{HashMap, HashSet};
+use std::rc::Rc;
+
+#[derive(Default)]
+pub struct StayingRows {
+    rows: HashMap<UndoRowId, Stay>,
+    /// The columns that earlier attempts of a revert found too late to have to stay, such as a
+    /// consent that a person has withdrawn since.
+    values: HashMap<UndoRowId, Vec<Stay>>,
+    /// Those that the current attempt has found.
+    new_values: Vec<(UndoRowId, Stay)>,
+    /// The keys of `jsonb` columns that earlier attempts found to have to stay, with their columns.
+    json_keys: HashMap<UndoRowId, Vec<(String, KeyPath)>>,
+    pub family: Rc<TargetFamily>,
+    /// The parent keys, each with its table, whose DELETE does not run, such as `{id: 7}` in
+    /// `orders`. The rows that reference them are not deleted either.
+    undeleted: HashMap<ParentKey, StayCauses>,
+    /// The parent keys, each with its table, that the undo does not restore. References to them are
+    /// not restored either: if a new order has taken the id 7, it must not receive the items of the
+    /// deleted order 7.
+    unrestored: HashMap<ParentKey, StayCauses>,
+    /// The matches that must not return, because one of their two choices stays.
+    matches: HashSet<(Oid, PackedRow)>,
+    /// The columns that identify the `matches` of each table.
+    match_columns: HashSet<(Oid, Vec<String>)>,
+    /// Something was added that the writes which have already run did not respect.
+    pub needs_repeat: bool,
+}
+
+impl StayingRows {
+    pub fn begin_attempt(&mut self) {
+        self.needs_repeat = false;
+        for (row, stay) in self.new_values.drain(..) {
+            self.values.entry(row).or_default().push(stay);
+        }
+    }
+
+    pub fn add(&mut self, rows: impl IntoIterator<Item = (UndoRowId, Stay)>) {
+        for (row, mut stay) in rows {
+            if self.rows.contains_key(&row) {
+                continue;
+            }
+            if stay.reason == StayReason::Referenced {
+                stay.causes = self.with_causes_of_children(&stay.causes);
+            }
+            self.rows.insert(row, stay);
+            self.needs_repeat = true;
+        }
+    }
+
+    /// An imported board stays because its imported topic does, on which somebody has replied. No
+    /// later entry has changed the topic itself, so the reply is added as a cause.
+    fn with_causes_of_children(&self, children: &StayCauses) -> StayCauses {
+        let staying = children.iter().filter_map(|child| {
+            self.rows.get(&UndoRowId {
+                table: child.table,
+                key: child.row.clone(),
+            })
+        });
+        joined_causes(staying.map(|stay| &stay.causes).chain([children]))
+    }
+
+    /// Makes the next attempt of a revert keep the columns of `stay`. If an earlier attempt has
+    /// asked for that in vain, as for a column of the primary key, the whole row stays.
+    pub fn add_values(&mut self, row: UndoRowId, stay: Stay) {
+        if self
+            .values_of(&row)
+            .iter()
+            .any(|one| one.columns == stay.columns)
+        {
+            self.add([(row, stay)]);
+        } else {
+            self.new_values.push((row, stay));
+            self.needs_repeat = true;
+        }
+    }
+
+    pub fn values_of(&self, row: &UndoRowId) -> &[Stay] {
+        self.values.get(row).map_or(&[], Vec::as_slice)
+    }
+
+    /// Makes the next attempt of a revert keep the value at `path` in a `jsonb` column.
+    pub fn add_json_key(&mut self, row: UndoRowId, column: &str, path: KeyPath) {
+        let known = self.json_keys.entry(row).or_default();
+        let key = (column.to_owned(), path);
+        if !known.contains(&key) {
+            known.push(key);
+            self.needs_repeat = true;
+        }
+    }
+
+    pub fn json_keys_of(&self, row: &UndoRowId) -> &[(String, KeyPath)] {
+        self.json_keys.get(row).map_or(&[], Vec::as_slice)
+    }
+
+    pub fn has_values(&self) -> bool {
+        !self.values.is_empty() || !self.json_keys.is_empty()
+    }
+
+    pub fn has_row_of(&self, table: Oid) -> bool {
+        self.rows.keys().any(|row| row.table == table)
+    }
+
+    /// Removes and returns the writes of the rows that stay, and of their descendants.
+    pub fn take_writes(&mut self, writer: &mut UndoWriter) -> Vec<(UndoWrite, Stay)> {
+        let mut taken = Vec::new();
+        if self.rows.is_empty() && self.matches.is_empty() {
+            return taken;
+        }
+        loop {
+            pgrx::check_for_interrupts!();
+            let stays: Vec<_> = writer
+                .writes
+                .iter()
+                .map(|write| self.stay_of(writer, write))
+                .collect();
+            let mut flags = stays.iter().map(Option::is_some);
+            let level: Vec<_> = writer
+                .writes
+                .extract_if(.., |_| flags.next() == Some(true))
+                .collect();
+            if level.is_empty() {
+                return taken;
+            }
+
+            for (write, stay) in level.into_iter().zip(stays.into_iter().flatten()) {
+                self.add_write(writer, &write, &stay);
+                taken.push((write, stay));
+            }
+        }
+    }
+
+    /// Returns why the whole row of `write` must stay, if it must.
+    fn stay_of(&self, writer: &UndoWriter, write: &UndoWrite) -> Option<Stay> {
+        let target = &writer.targets[write.table];
+        if let Some(stay) = ids(target, write).find_map(|id| self.rows.get(&id)) {
+            return Some(stay.clone());
+        }
+
+        let is_ended_match = self.match_columns.iter().any(|(table, columns)| {
+            write.operation == Operation::Insert
+                && target.relatives.contains(table)
+                && self
+                    .matches
+                    .contains(&(*table, write.wanted.project(columns)))
+        });
+        if is_ended_match {
+            return Some(Stay::new(StayReason::Consent));
+        }
+
+        let mut keys = writer
+            .keys
+            .iter()
+            .filter(|key| key.child_target == Some(write.table));
+        if write.operation == Operation::Delete {
+            return keys.find_map(|key| self.undeleted_parent(key, target, write));
+        }
+        keys.filter(|key| !(target.is_reverted() && write.can_omit(target, &key.child_columns)))
+            .find_map(|key| self.unrestored_parent(key, write))
+    }
+
+    fn undeleted_parent(
+        &self,
+        key: &TargetForeignKey,
+        target: &UndoTarget,
+        write: &UndoWrite,
+    ) -> Option<Stay> {
+        let values = parent_of(key, |name| write.expected.get(name))?;
+        let parent = (key.constraint.referenced, values);
+        let causes = self.undeleted.get(&parent)?;
+        let follows = self.family.follows(&target.id_of(&write.expected), &parent);
+        follows.then(|| Stay::sharing(StayReason::WithParent, causes.clone()))
+    }
+
+    /// Returns a stay for the columns of `key`, if `write` would make them reference a row that is
+    /// not restored.
+    pub fn unrestored_parent(&self, key: &TargetForeignKey, write: &UndoWrite) -> Option<Stay> {
+        if self.unrestored.is_empty() {
+            return None;
+        }
+        let parent = (key.constraint.referenced, new_parent(key, write)?);
+        let causes = self.unrestored.get(&parent)?.clone();
+        Some(Stay::sharing(StayReason::WithParent, causes).of_columns(key.child_columns.clone()))
+    }
+
+    /// Records that `write` does not run, so that the writes which depend on it do not run either.
+    pub fn add_write(&mut self, writer: &UndoWriter, write: &UndoWrite, stay: &Stay) {
+        let target = &writer.targets[write.table];
+        self.add(ids(target, write).map(|id| (id, stay.clone())));
+        self.add_choice(writer, write, &write.live);
+
+        let parents = match write.operation {
+            Operation::Delete => &mut self.undeleted,
+            _ => &mut self.unrestored,
+        };
+        for key in &writer.keys {
+            if key.parent_target == Some(write.table) && write.changes(&key.parent_columns) {
+                let values = write.live.with(write.row()).project(&key.parent_columns);
+                let parent = (key.constraint.referenced, target.stable_values(&values));
+                self.needs_repeat |= parents.insert(parent, stay.causes.clone()).is_none();
+            }
+        }
+    }
+
+    /// Finds the choices among one table's `writes` that stay deleted, or keep their later
+    /// answer, and keeps their matches from returning.
+    pub fn add_kept_choices(
+        &mut self,
+        writer: &UndoWriter,
+        later: &LaterEntries,
+        writes: &[UndoWrite],
+    ) {
+        let mut sources = writer.consent_sources_of(&writes[0]);
+        let Some(source) = sources.find(|one| one.rule.matches.is_some()) else {
+            return;
+        };
+        let target = later.target;
+        let deleted = later.deleted_rows(writes);
+        for write in writes {
+            let stays_deleted =
+                write.is_deleted_since && (target.keeps_deletions || target.keeps_rows);
+            if stays_deleted
+                || write
+                    .kept
+                    .iter()
+                    .any(|name| source.rule.inputs.contains(name))
+            {
+                let row = deleted.get(&target.key_text(&write.expected));
+                self.add_choice(writer, write, row.unwrap_or(&write.live));
+            }
+        }
+    }
+
+    /// If `write` belongs to the choices table of a mutual choice, such as `swipes`, prevents the
+    /// undo from reinserting the match of the two people. `row` supplies their ids, which the write
+    /// of an UPDATE may lack.
+    fn add_choice(&mut self, writer: &UndoWriter, write: &UndoWrite, row: &PackedRow) {
+        for source in writer.consent_sources_of(write) {
+            let Some((table, columns)) = &source.rule.matches else {
+                continue;
+            };
+            self.match_columns.insert((*table, columns.clone()));
+            for pair in source.match_keys(&row.with(write.row())) {
+                self.needs_repeat |= self.matches.insert((*table, pair));
+            }
+        }
+    }
+}
+
+/// Returns the row's identity before and after the write. If the write reverts a change of the
+/// primary key, newer transactions know the row by the first, and older ones by the second.
+fn ids(target: &UndoTarget, write: &UndoWrite) -> impl Iterator<Item = UndoRowId> {
+    let images = [&write.expected, &write.wanted].into_iter();
+    images
+        .filter(|image| !image.is_empty())
+        .map(|image| target.id_of(image))
+}

@@ -1,0 +1,338 @@
+//! Implements `restore_row`, which resets one row to an earlier version.
+//!
+//! The caller selects the version by an *entry*, a row of the audit log, and can replace some of
+//! its values with *overrides*. [`version::at_entry`] finds the values, and [`UndoWriter`] writes
+//! them. The *live* row is the one in the table now.
+
+use super::checking::conflicts::Conflicts;
+use super::checking::consent::ConsentCheck;
+use super::checking::derived_consents::DerivedConsents;
+use super::checking::live_rows;
+use super::checking::trees::StoredTree;
+use super::planning::column::Bookkeeping;
+use super::planning::comparison::has_value;
+use super::planning::target::{UndoTarget, WritePurpose};
+use super::planning::write::{self, UndoWrite};
+use super::reading::packed_row::PackedRow;
+use super::writing::bookkeeping::{self, next_bookkeeping_values};
+use super::writing::writer::{self, UndoWriter};
+use super::{guards, warnings};
+use crate::attachment::feature::{DerivedData, Engine};
+use crate::engines::audit::images::ImageColumn;
+use crate::engines::audit::version::{self, RowVersion};
+use crate::engines::audit::{
+    AuditedRow, ENTRY_SETTINGS, HistoryReader, has_pseudonym, spelling, table_name,
+};
+use crate::error::{self, undo as errors};
+use crate::pg::catalog;
+use crate::pg::query;
+use crate::pg::role_switch::RoleSwitch;
+use crate::pg::rows::changed_rows::RowSide;
+use crate::pg::transaction::table_lock;
+use pgrx::PgLogLevel;
+use pgrx::pg_sys::Oid;
+
+pub struct RestoreRequest<'a> {
+    pub table: Oid,
+    pub key: &'a str,
+    pub entry: &'a str,
+    /// A JSON object of columns and values, such as `{"price": 35}`.
+    pub overrides: &'a str,
+    /// Selects the version before (`Old`) or after (`New`) the entry's change.
+    pub side: RowSide,
+    /// Applies the changes that `at_commit` rollups have buffered.
+    pub apply_waiting_writes: fn(),
+}
+
+/// Updates or reinserts the row. Returns the audited columns that the caller may read, as JSON.
+pub fn restore(request: &RestoreRequest, engines: &[&'static Engine]) -> String {
+    guards::open_log(request.table);
+    if !guards::has_privilege(request.table, "INSERT, UPDATE") {
+        error::raise(errors::unwritable_table(&table_name(request.table)));
+    }
+    table_lock::lock_for_writing(request.table);
+
+    let audited_row = spelling::as_in_table(AuditedRow::new(
+        HistoryReader::of(request.table, None),
+        request.key,
+    ));
+    let mut writer = UndoWriter::default();
+    writer.begin(engines, &[request.table]);
+    let mut target = UndoTarget::of(
+        request.table,
+        &audited_row.reader.recording,
+        &writer.derived,
+    );
+    target.purpose = WritePurpose::Restore;
+    let key = PackedRow::from_iter(
+        target
+            .key
+            .iter()
+            .zip(audited_row.key.values.iter().map(ToString::to_string)),
+    );
+    if writer
+        .derived
+        .contains(&DerivedData::SideTable(request.table))
+    {
+        target.refuse(
+            errors::beyond_repair,
+            &key,
+            "only an engine writes this table",
+        );
+    }
+    let overrides = read_overrides(&target, request.overrides);
+
+    writer::in_context(&format!("restore of entry {}", request.entry), || {
+        // Lock the row before reading its entries. Otherwise a concurrent UPDATE could commit in
+        // between, and the live row would have a change that the entries lack.
+        let live =
+            live_rows::lock_visible(&target, &[&key], &target.audited(), "FOR NO KEY UPDATE")
+                .remove(0);
+        let version = version::at_entry(
+            &audited_row,
+            request.entry,
+            request.side,
+            live.as_ref().map(PackedRow::unpack),
+        );
+
+        let mut conversions = version.conversions.clone();
+        conversions.retain(|name, _| !overrides.has(name));
+        target.set_conversions(conversions);
+        let values = known_values(&target, &key, &version, &overrides, live.as_ref());
+        writer.writes.extend(match &live {
+            Some(live) => update(&target, live, &values, &overrides),
+            None => Some(insert(&target, &version, key.with(&values), &overrides)),
+        });
+        writer.targets.push(target);
+
+        writer.lock();
+        let mut conflicts = Conflicts::default();
+        writer.check(&mut conflicts);
+        conflicts.raise_any(None);
+        write_checked(request, &mut writer, &overrides);
+
+        let target = &writer.targets[0];
+        warnings::of_fills(&writer.sent, target, &writer.writes, &overrides);
+        warnings::of_uncommitted(&writer.sent, target, &key, &version, &overrides);
+        if live.is_some() {
+            warnings::of_secrets(&writer.sent, target, &overrides);
+        }
+        readable_row(target, &key)
+    })
+}
+
+/// Writes the row, and raises an error if that restores a consent or breaks a tree. A caller who
+/// overrides `lft` or `path` has chosen the node's position, and may correct the other nodes next.
+fn write_checked(request: &RestoreRequest, writer: &mut UndoWriter, overrides: &PackedRow) {
+    let has_position = overrides.has("lft") || overrides.has("path");
+    let mut tree = None;
+    if !has_position {
+        tree = StoredTree::changed_by(&writer.targets[0], &writer.writes);
+    }
+    let mut derived = DerivedConsents::new(request.apply_waiting_writes);
+    derived.before_writes(writer);
+    let consents = ConsentCheck::before_writes(writer);
+
+    writer.write(None);
+
+    consents.refuse_restored(writer);
+    derived.refuse_unexplained(&[]);
+    if tree.is_some_and(|tree| tree.was_broken(&writer.sent)) {
+        error::raise(errors::broken_tree(&writer.targets[0].name));
+    }
+}
+
+fn read_overrides(target: &UndoTarget, text: &str) -> PackedRow {
+    if !text.starts_with('{') {
+        error::raise(errors::overrides_not_object());
+    }
+
+    let overrides = PackedRow::parse(text).unwrap_or_default();
+    for name in overrides.names() {
+        if !catalog::has_column(&catalog::open(target.table.oid), name) {
+            error::raise(errors::unknown_override(&target.name, name));
+        }
+        if target.key.iter().any(|key| key == name) {
+            error::raise(errors::fixed_override(
+                &target.name,
+                name,
+                "is part of the primary key",
+            ));
+        }
+        if target
+            .columns
+            .get(name)
+            .is_none_or(|column| column.is_computed())
+        {
+            error::raise(errors::fixed_override(
+                &target.name,
+                name,
+                "the database computes",
+            ));
+        }
+    }
+    overrides
+}
+
+/// Returns the version's values that can be written, except overridden ones. Raises an error if a
+/// needed value was erased, its column was replaced, or, for a live row, its type was changed. For
+/// a value that was logged inexactly, such as a hash, a live row keeps its own, and a deleted row
+/// is refused.
+fn known_values(
+    target: &UndoTarget,
+    key: &PackedRow,
+    version: &RowVersion,
+    overrides: &PackedRow,
+    live: Option<&PackedRow>,
+) -> PackedRow {
+    for replacement in &version.replacements {
+        let column = target.columns.get(&replacement.present);
+        if column.is_some_and(|one| !one.is_computed() && !one.is_bookkeeping_by_name()) {
+            target.refuse_if_converted(key, &replacement.present);
+        }
+    }
+
+    let mut known = Vec::new();
+    for name in version.names.iter().filter(|name| !overrides.has(name)) {
+        let Some(column) = target.columns.get(name) else {
+            continue;
+        };
+        let Some(value) = version
+            .values
+            .get(name)
+            .filter(|value| !has_pseudonym(value))
+        else {
+            if !column.is_computed() && !column.is_bookkeeping_by_name() {
+                target.refuse(
+                    errors::lost_value,
+                    key,
+                    &format!("the value of column \"{name}\" was erased, or no entry holds it"),
+                );
+            }
+            continue;
+        };
+
+        if live.is_some() && target.is_converted(name) {
+            if !is_renewed(target, key, name, value) {
+                target.refuse_if_converted(key, name);
+            }
+            continue;
+        }
+
+        let loss = if column.is_computed() {
+            None
+        } else {
+            column.loss_reason(value)
+        };
+        match (loss, live) {
+            (None, _) => known.push((name, value)),
+            (Some(reason), None) => target.refuse(errors::lost_value, key, &reason),
+            (Some(_), Some(live)) if has_value(target, live, name, value) => (),
+            (Some(reason), Some(_)) => {
+                errors::live_value_kept(&target.name, &reason).report(PgLogLevel::WARNING)
+            }
+        }
+    }
+    known.into_iter().collect()
+}
+
+/// Checks whether the column gets a new value anyway, so that the logged `value` is not needed.
+/// That holds for generated and rollup columns, for those named like `updated_at` or
+/// `lock_version`, and for a timestamp that a trigger sets in a trial UPDATE.
+fn is_renewed(target: &UndoTarget, key: &PackedRow, name: &str, value: &str) -> bool {
+    let column = &target.columns[name];
+    if column.bookkeeping != Some(Bookkeeping::TriggerTime) || column.is_computed() {
+        return column.is_computed() || column.is_bookkeeping_by_name();
+    }
+    let trial = key.with(&PackedRow::from_iter([(name, value)]));
+    bookkeeping::probe(target, &[&trial], &[name.to_owned()], name) == [true]
+}
+
+/// Plans the UPDATE of the live row. Returns `None` if no column needs restoring and there are no
+/// overrides.
+fn update(
+    target: &UndoTarget,
+    live: &PackedRow,
+    values: &PackedRow,
+    overrides: &PackedRow,
+) -> Option<UndoWrite> {
+    let key = target.key_of(live);
+    let mut changed = values.filter(|name, value| {
+        let column = &target.columns[name];
+        let is_kept = column.is_computed()
+            || column.is_bookkeeping_by_name()
+            || column.is_identity_always
+            || key.has(name);
+        !is_kept && live.get(name) != Some(value)
+    });
+
+    // Do not restore a column `version` if a trial UPDATE shows that a trigger sets it. A trigger
+    // that runs `NEW.version := NEW.version + 1` would continue from the old number.
+    for name in changed
+        .clone()
+        .names()
+        .filter(|name| target.columns[*name].bookkeeping == Some(Bookkeeping::TriggerVersion))
+    {
+        let trial = changed
+            .with(overrides)
+            .with(&live.project(&[name.to_owned()]));
+        let columns: Vec<_> = trial.names().map(str::to_owned).collect();
+        if bookkeeping::probe(target, &[&trial.with(&key)], &columns, name) == [true] {
+            changed = changed.filter(|other, _| other != name);
+        }
+    }
+    if changed.is_empty() && overrides.is_empty() {
+        return None;
+    }
+
+    let counted = target
+        .rows(&[&key], &bookkeeping_columns(target), "")
+        .remove(0);
+    let wanted = key.with(&changed).with(&next_bookkeeping_values(
+        target,
+        &counted.unwrap_or_default(),
+    ));
+    Some(UndoWrite::new(0, target, key, wanted.with(overrides)))
+}
+
+fn insert(
+    target: &UndoTarget,
+    version: &RowVersion,
+    values: PackedRow,
+    overrides: &PackedRow,
+) -> UndoWrite {
+    let stamps = next_bookkeeping_values(target, &PackedRow::from_iter(&version.latest));
+    let wanted = write::with_missing_values(
+        target,
+        values.with(&stamps).with(overrides),
+        &PackedRow::from_iter(&version.fills),
+    );
+    UndoWrite::new(0, target, PackedRow::default(), wanted)
+}
+
+fn bookkeeping_columns(target: &UndoTarget) -> Vec<String> {
+    let stamps = target
+        .columns
+        .iter()
+        .filter(|(_, column)| column.is_bookkeeping_by_name());
+    stamps.map(|(name, _)| name.clone()).collect()
+}
+
+/// Returns the audited columns of the live row that the caller may read, as a JSON object. It is
+/// empty if row-level security hides the row.
+fn readable_row(target: &UndoTarget, key: &PackedRow) -> String {
+    let readable =
+        "SELECT name FROM unnest($2) name WHERE has_column_privilege($1, name, 'SELECT')";
+    let columns = query::values::<String>(
+        readable,
+        &[target.table.oid.into(), target.audited().into()],
+    );
+    let mut found = None;
+    if target.visible(&[key]) == [true] {
+        let image = target.image(&columns, ImageColumn::whole);
+        RoleSwitch::restricted(target.table.owner)
+            .with_settings(&ENTRY_SETTINGS)
+            .run(|| target.select(&[key], &image, "", &mut |_, row| found = row.text(2)));
+    }
+    found.unwrap_or_else(|| "{}".to_owned())
+}

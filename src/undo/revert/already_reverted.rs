@@ -1,0 +1,157 @@
+//! Finds the rows that are already as a revert would leave them, so that a second call can finish a
+//! partial revert. `later_values.rs` does the same for single values.
+//!
+//! A *write* is the INSERT, UPDATE or DELETE that reverts one row, and the row's *original* is its
+//! state before the request. If a first call restored an idea but not its link to a deleted tag,
+//! the second must not take the restored idea for another row that has taken its key.
+
+use super::overview::RequestOverview;
+use crate::engines::audit::{Operation, has_pseudonym};
+use crate::undo::planning::target::UndoTarget;
+use crate::undo::planning::write::{UndoWrite, by_table};
+use crate::undo::reading::packed_row::PackedRow;
+use crate::undo::writing::writer::UndoWriter;
+use std::collections::HashSet;
+
+enum RowState {
+    NotReverted,
+    Reverted,
+    /// An earlier revert restored the row with NULL for a parent that was missing then. This UPDATE
+    /// restores the reference.
+    LacksReference(Box<UndoWrite>),
+}
+
+/// Has the `RequestOverview::row_number` of each row that equals its original. The writes of the
+/// request's older transactions for such a row are already reverted too.
+#[derive(Default)]
+pub struct RevertedRows(HashSet<usize>);
+
+impl RevertedRows {
+    /// Removes and returns the writes that are already reverted. The rows must be locked, and the
+    /// deleted ones marked. `position` is the number of newer transactions in the request.
+    pub fn take(
+        &mut self,
+        writer: &mut UndoWriter,
+        overview: &RequestOverview,
+        position: usize,
+    ) -> Vec<UndoWrite> {
+        let mut states = Vec::new();
+        for (_, own) in by_table(&writer.writes) {
+            states.extend(self.states(writer, own, overview, position));
+        }
+
+        let mut reverted = Vec::new();
+        for (write, state) in std::mem::take(&mut writer.writes).into_iter().zip(states) {
+            match state {
+                RowState::NotReverted => writer.writes.push(write),
+                RowState::Reverted => reverted.push(write),
+                RowState::LacksReference(update) => {
+                    reverted.push(write);
+                    writer.writes.push(*update);
+                }
+            }
+        }
+        reverted
+    }
+
+    /// Returns the state of each of one table's `writes`.
+    fn states(
+        &mut self,
+        writer: &UndoWriter,
+        writes: &[UndoWrite],
+        overview: &RequestOverview,
+        position: usize,
+    ) -> Vec<RowState> {
+        let target = &writer.targets[writes[0].table];
+        let mut states = Vec::new();
+        let mut to_look_up = Vec::new();
+        for (index, write) in writes.iter().enumerate() {
+            pgrx::check_for_interrupts!();
+            let number = overview.row_number(position, target, write);
+            let mut is_reverted = number.is_some_and(|number| self.0.contains(&number));
+            match overview.original(position, target, write) {
+                _ if is_reverted => (),
+                None => is_reverted = write.is_missing() && write.is_deleted_since,
+                Some(original) if may_exist_as_original(target, write) => {
+                    to_look_up.push((index, original))
+                }
+                Some(_) => (),
+            }
+
+            if is_reverted {
+                self.0.extend(number);
+                states.push(RowState::Reverted);
+            } else {
+                states.push(RowState::NotReverted);
+            }
+        }
+
+        // A pseudonym may be invalid for the key's type, so that the lookup would fail.
+        to_look_up.retain(|(_, original)| {
+            !target
+                .key_of(original)
+                .iter()
+                .any(|(_, value)| has_pseudonym(value))
+        });
+        let keys: Vec<_> = to_look_up.iter().map(|(_, original)| *original).collect();
+        let columns: Vec<_> = target.columns.keys().cloned().collect();
+        target.each_image(&keys, &columns, "FOR NO KEY UPDATE", &mut |found, live| {
+            let (index, original) = to_look_up[found];
+            let write = &writes[index];
+            if differences(target, original, &live).is_empty() {
+                self.0.extend(overview.row_number(position, target, write));
+                states[index] = RowState::Reverted;
+            } else if write.operation == Operation::Insert {
+                states[index] = state_of_reinserted(writer, write, live);
+            }
+        });
+        states
+    }
+}
+
+/// Checks whether the row that the write has looked for may be the wrong one to judge by, because
+/// it was deleted and has returned, or has its former key again.
+fn may_exist_as_original(target: &UndoTarget, write: &UndoWrite) -> bool {
+    let is_candidate = match write.operation {
+        Operation::Insert => true,
+        Operation::Update => write.is_missing(),
+        Operation::Delete | Operation::Truncate => write.is_missing() || !write.changed.is_empty(),
+    };
+    is_candidate && !write.is_deleted_since && !target.key.is_empty()
+}
+
+/// Compares the `live` row with the one that an INSERT would write. That can differ from the
+/// original, if an older transaction of the request has also changed the row.
+fn state_of_reinserted(writer: &UndoWriter, write: &UndoWrite, live: PackedRow) -> RowState {
+    let target = &writer.targets[write.table];
+    let different = differences(target, &write.wanted, &live);
+    if different.is_empty() {
+        return RowState::Reverted;
+    }
+
+    let is_nulled = |name: &String| {
+        live.get(name) == Some("null") && writer.is_nulled_with_parent(write.table, name)
+    };
+    if !different.iter().all(is_nulled) {
+        return RowState::NotReverted;
+    }
+    let columns = [target.key.clone(), different].concat();
+    let mut update = UndoWrite::new(
+        write.table,
+        target,
+        live.project(&columns),
+        write.wanted.project(&columns),
+    );
+    update.live = live;
+    RowState::LacksReference(Box::new(update))
+}
+
+/// Returns the columns in which `live` differs from `wanted`, except those that a revert does not
+/// restore exactly.
+fn differences(target: &UndoTarget, wanted: &PackedRow, live: &PackedRow) -> Vec<String> {
+    wanted
+        .iter()
+        .filter(|(name, value)| live.get(name) != Some(value) && target.is_restored_exactly(name))
+        .map(|(name, _)| name.to_owned())
+        .collect()
+}

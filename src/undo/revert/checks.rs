@@ -1,0 +1,128 @@
+//! Predicts which writes of a revert would violate a CHECK or NOT NULL constraint.
+//!
+//! A *write* is the INSERT, UPDATE or DELETE that reverts one row. Its old values can violate a
+//! constraint that was added since, or one such as `starts_at < ends_at` together with a later
+//! value of the other column.
+
+use crate::engines::audit::{ENTRY_SETTINGS, Operation};
+use crate::pg::catalog::lookup;
+use crate::pg::query::{self, Snapshot};
+use crate::pg::role_switch::RoleSwitch;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use crate::undo::planning::stay::{Stay, StayCause, StayReason};
+use crate::undo::planning::target::UndoTarget;
+use crate::undo::planning::write::UndoWrite;
+
+/// Omits the constraints that use the whole row or a system column. `conenforced` exists only
+/// since PostgreSQL 18.
+const CHECKS: &str = "
+SELECT pg_get_expr(conbin, conrelid), conkey, convalidated FROM pg_constraint c
+WHERE conrelid = $1 AND contype = 'c' AND 0 < ALL (conkey) AND to_jsonb(c) ->> 'conenforced' IS DISTINCT FROM 'false'";
+
+struct CheckConstraint {
+    condition: String,
+    columns: Vec<String>,
+    /// If not, a row can violate the constraint already, and then every UPDATE of it fails.
+    is_validated: bool,
+}
+
+/// Returns the index of each violating write among one table's `writes`, with the constraint's
+/// columns.
+pub fn violations(target: &UndoTarget, writes: &[UndoWrite]) -> Vec<(usize, Stay)> {
+    let mut found = Vec::new();
+    if writes
+        .iter()
+        .all(|write| write.operation == Operation::Delete)
+    {
+        return found;
+    }
+    let mut add = |index: usize, columns: &[String]| {
+        let cause = StayCause::of(target, writes[index].row(), columns);
+        let stay = Stay::caused_by(StayReason::CheckViolated, cause);
+        found.push((index, stay.of_columns(columns.to_vec())));
+    };
+
+    // In a NOT NULL column of a JSON type, a logged `null` is JSON's null.
+    for (name, column) in &target.columns {
+        if !column.is_nullable && !column.is_json() && !column.is_computed() {
+            for (index, write) in writes.iter().enumerate() {
+                if write.wanted.get(name) == Some("null") {
+                    add(index, std::slice::from_ref(name));
+                }
+            }
+        }
+    }
+
+    let table = target.table.oid;
+    let checks = Snapshot::Latest.run(|| {
+        query::rows(CHECKS, &[table.into()], |row| CheckConstraint {
+            condition: row.required(1),
+            columns: lookup::column_names(table, &row.required::<Vec<i16>>(2)),
+            is_validated: row.required(3),
+        })
+    });
+    for check in checks {
+        for index in check.violators(target, writes) {
+            add(index, &check.columns);
+        }
+    }
+    found
+}
+
+impl CheckConstraint {
+    /// Returns the indexes of the violating writes. If a value is not known in advance, as in a
+    /// generated column, or if the condition fails, the real write decides.
+    fn violators(&self, target: &UndoTarget, writes: &[UndoWrite]) -> Vec<usize> {
+        let columns = &self.columns;
+        let is_known = |name| {
+            target
+                .columns
+                .get(name)
+                .is_some_and(|one| !one.is_generated)
+        };
+        if !columns.iter().all(is_known) {
+            return Vec::new();
+        }
+        let concerned = |operation| {
+            let indexes = 0..writes.len();
+            indexes.filter(move |index| {
+                let write = &writes[*index];
+                write.operation == operation && (!self.is_validated || write.changes(columns))
+            })
+        };
+
+        let mut indexes = Vec::new();
+        let mut rows = Vec::new();
+        for index in concerned(Operation::Insert) {
+            if columns.iter().all(|name| writes[index].wanted.has(name)) {
+                indexes.push(index);
+                rows.push(target.encode(&writes[index].wanted, columns));
+            }
+        }
+        let updates: Vec<_> = concerned(Operation::Update).collect();
+        let keys: Vec<_> = updates
+            .iter()
+            .map(|index| &writes[*index].expected)
+            .collect();
+        target.each_image(&keys, columns, "", &mut |place, live| {
+            indexes.push(updates[place]);
+            rows.push(target.encode(&live.with(&writes[updates[place]].wanted), columns));
+        });
+        if rows.is_empty() {
+            return Vec::new();
+        }
+
+        let sql = format!(
+            r#"SELECT u."audit place" FROM unnest($1) WITH ORDINALITY u ("audit image", "audit place"), {} WHERE NOT ({})"#,
+            target.record(r#"u."audit image""#, "k", columns),
+            self.condition
+        );
+        let as_owner = RoleSwitch::restricted(target.table.owner).with_settings(&ENTRY_SETTINGS);
+        let find = || as_owner.run(|| query::values::<i64>(&sql, &[rows.into()]));
+        let places = attempt_unless_locked(find).unwrap_or_default();
+        places
+            .into_iter()
+            .map(|place| indexes[place as usize - 1])
+            .collect()
+    }
+}

@@ -1,0 +1,151 @@
+//! Builds the result of `revert_changes`.
+//!
+//! A row has a *line* for each reason why something of it stays, and one for what was written. If a
+//! mistake changed `visibility` and `language` of a note, and the language has changed again, one
+//! line has `{language}` and `changed since`, and another `{visibility}` and `partly reverted`.
+
+use crate::engines::audit::Operation;
+use crate::undo::call::UndoResult;
+use crate::undo::checking::confirmations::ConfirmedSubject;
+use crate::undo::checking::consent::ConsentEffect;
+use crate::undo::outcome::UndoneRow;
+use crate::undo::planning::stay::{Stay, StayReason};
+use crate::undo::reading::responsible::ResponsibleEntry;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::rc::Rc;
+
+/// The confirmation that is needed if anything stays.
+pub const PARTIAL: &str = "partial";
+
+#[derive(Clone)]
+pub struct RevertLine {
+    pub table: String,
+    pub key: Option<String>,
+    pub action: &'static str,
+    pub columns: Vec<String>,
+    pub outcome: &'static str,
+    pub later: Option<Rc<ResponsibleEntry>>,
+    pub confirm_with: Option<String>,
+}
+
+impl RevertLine {
+    fn new(row: &UndoneRow, columns: Vec<String>, outcome: &'static str) -> RevertLine {
+        RevertLine {
+            table: row.table.clone(),
+            key: row.key.clone(),
+            action: match row.operation {
+                Operation::Insert => "restore",
+                Operation::Update => "update",
+                Operation::Delete | Operation::Truncate => "remove",
+            },
+            columns,
+            outcome,
+            later: None,
+            confirm_with: None,
+        }
+    }
+}
+
+/// Returns what stays first, then what was already reverted, and then the writes in their order.
+pub fn of(result: &UndoResult) -> Vec<RevertLine> {
+    let mut staying = Vec::new();
+    let mut already_reverted = Vec::new();
+    for row in &result.rows {
+        pgrx::check_for_interrupts!();
+        let mut by_reason = BTreeMap::<StayReason, Vec<&Stay>>::new();
+        for stay in &row.stays {
+            by_reason.entry(stay.reason).or_default().push(stay);
+        }
+
+        for (reason, stays) in by_reason {
+            let columns: BTreeSet<_> = stays.iter().flat_map(|stay| &stay.columns).collect();
+            let mut line = RevertLine::new(
+                row,
+                columns.into_iter().cloned().collect(),
+                reason.outcome(),
+            );
+            if reason == StayReason::AlreadyReverted {
+                already_reverted.push(line);
+            } else {
+                line.later = result.responsible.last_of(&stays);
+                line.confirm_with = Some(PARTIAL.to_owned());
+                staying.push(line);
+            }
+        }
+    }
+
+    staying.append(&mut already_reverted);
+    staying.append(&mut written_lines(result));
+    staying
+}
+
+/// Each written row carries the first confirmation that concerns it. If that leaves a confirmation
+/// without a line, as when a single row restores a consent and breaks a tree, a line is repeated.
+fn written_lines(result: &UndoResult) -> Vec<RevertLine> {
+    let rows: Vec<_> = result.rows.iter().filter(|row| row.is_written).collect();
+    let describe = |row: &&UndoneRow| {
+        let outcome = if row.keeps_something() {
+            "partly reverted"
+        } else {
+            "reverted"
+        };
+        RevertLine::new(row, row.columns.clone(), outcome)
+    };
+    let mut lines: Vec<_> = rows.iter().map(describe).collect();
+
+    let consenting: HashSet<_> = result
+        .consents
+        .iter()
+        .filter(|change| change.effect != ConsentEffect::StillMissing)
+        .map(|change| (change.row.id.table, &change.row.key))
+        .collect();
+    for confirmation in &result.confirmations {
+        let is_concerned = |index: &usize| match confirmation.subject {
+            ConfirmedSubject::Consents(_) => {
+                consenting.contains(&(rows[*index].table_id, &rows[*index].key))
+            }
+            ConfirmedSubject::Tree { table, .. } => rows[*index].table_id == table,
+        };
+        let concerned: Vec<_> = (0..rows.len()).filter(is_concerned).collect();
+        let mut free = concerned.clone();
+        free.retain(|index| lines[*index].confirm_with.is_none());
+        if free.is_empty()
+            && let Some(index) = concerned.first()
+        {
+            free.push(lines.len());
+            lines.push(lines[*index].clone());
+        }
+
+        for index in free {
+            lines[index].confirm_with = Some(confirmation.revert_item());
+        }
+    }
+    lines
+}
+
+/// Describes what stays for a DETAIL, as in `public.notes (language): changed since, 2 rows`.
+pub fn summary(lines: &[RevertLine]) -> Vec<String> {
+    let mut counts = BTreeMap::<_, usize>::new();
+    for line in lines
+        .iter()
+        .filter(|line| line.confirm_with.as_deref() == Some(PARTIAL))
+    {
+        *counts
+            .entry((&line.table, &line.columns, line.outcome))
+            .or_default() += 1;
+    }
+
+    let mut texts = Vec::new();
+    for ((table, columns, outcome), count) in counts {
+        let rows = if count == 1 { "row" } else { "rows" };
+        if columns.is_empty() {
+            texts.push(format!("{table}: {outcome}, {count} {rows}"));
+        } else {
+            texts.push(format!(
+                "{table} ({}): {outcome}, {count} {rows}",
+                columns.join(", ")
+            ));
+        }
+    }
+    texts
+}

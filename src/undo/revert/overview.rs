@@ -1,0 +1,283 @@
+//! Reads all transactions of a request before a revert begins with the newest, because some
+//! decisions about a newer transaction depend on the older ones.
+//!
+//! A *write* is the INSERT, UPDATE or DELETE that reverts one row for one transaction. The *target*
+//! is the table that the request was about. A row's *original* is the row before the request: if
+//! two transactions changed a price from 10 to 20 and then to 30, a current price of 10 means that
+//! both are already reverted.
+
+use crate::attachment::feature::Engine;
+use crate::engines::audit::layout::EntryLayout;
+use crate::engines::audit::{Operation, table_name};
+use crate::error::{self, undo as errors};
+use crate::pg::catalog::lookup;
+use crate::undo::arguments::{UndoArguments, UndoRequest};
+use crate::undo::checking::conflicts::Conflicts;
+use crate::undo::checking::erased::parent_of;
+use crate::undo::planning::target::{UndoRowId, UndoTarget};
+use crate::undo::planning::write::{UndoWrite, by_table};
+use crate::undo::reading::packed_row::PackedRow;
+use crate::undo::transaction::Undo;
+use crate::undo::writing::writer::UndoWriter;
+use pgrx::pg_sys::Oid;
+use std::collections::{BTreeSet, HashMap, HashSet};
+use std::rc::Rc;
+
+/// A table, and values of its columns that a foreign key references.
+pub type ParentKey = (Oid, PackedRow);
+
+pub struct RequestOverview {
+    /// `None` if the caller has passed the audit log.
+    pub target: Option<Oid>,
+    pub family: Rc<TargetFamily>,
+    originals: Originals,
+}
+
+impl RequestOverview {
+    /// Raises 22023 if the transactions of `entry_ids` did not change the target.
+    pub fn read(
+        layout: &EntryLayout,
+        request: &UndoRequest,
+        arguments: &UndoArguments,
+        entry_ids: &[String],
+        engines: &[&'static Engine],
+    ) -> RequestOverview {
+        let has_target = request.target != layout.log.table;
+        let with_ancestors = [vec![request.target], lookup::ancestors(request.target)].concat();
+        let mut changed = HashSet::new();
+        let mut inserted = InsertedRows::default();
+        let mut originals = Originals::default();
+
+        // The revert itself plans each transaction again, and sends the warnings then.
+        let mut writer = UndoWriter::default();
+        writer.sent.hold();
+        for (position, entry) in entry_ids.iter().enumerate() {
+            let mut conflicts = Conflicts::default();
+            let found = Undo::read(
+                layout,
+                request,
+                arguments,
+                entry,
+                &mut conflicts,
+                &writer.sent,
+            );
+            let Some((undo, entries)) = found else {
+                continue;
+            };
+            let tables = undo.changed_tables(&entries);
+            writer.begin(engines, &tables);
+            changed.extend(tables);
+            undo.plan(&mut writer, entries, arguments);
+
+            if has_target {
+                inserted.add(&writer);
+            }
+            if entry_ids.len() > 1 {
+                originals.add(&writer, position);
+            }
+        }
+
+        let target = with_ancestors
+            .into_iter()
+            .find(|table| changed.contains(table));
+        if has_target && target.is_none() {
+            let names: BTreeSet<_> = changed.into_iter().map(table_name).collect();
+            let names: Vec<_> = names.into_iter().collect();
+            error::raise(errors::unchanged_target(
+                &table_name(request.target),
+                &names,
+            ));
+        }
+        originals.forget_single_writes();
+        RequestOverview {
+            target,
+            family: Rc::new(inserted.family_of(target)),
+            originals,
+        }
+    }
+
+    /// Returns the original of the write's row, or `None` if the request inserted the row. Unless
+    /// the request deleted it, the original has only the primary key and the changed columns.
+    /// `position` is the number of transactions that are newer than that of the write.
+    pub fn original<'a>(
+        &'a self,
+        position: usize,
+        target: &UndoTarget,
+        write: &'a UndoWrite,
+    ) -> Option<&'a PackedRow> {
+        match self.row_number(position, target, write) {
+            Some(number) => self.originals.rows[number].values.as_ref(),
+            None => (write.operation != Operation::Delete).then_some(&write.wanted),
+        }
+    }
+
+    /// Returns a number that all writes of a row share, even if its primary key changed. Returns
+    /// `None` if only one transaction changed the row.
+    pub fn row_number(
+        &self,
+        position: usize,
+        target: &UndoTarget,
+        write: &UndoWrite,
+    ) -> Option<usize> {
+        let by_write = &self.originals.by_write;
+        if by_write.is_empty() {
+            return None;
+        }
+        by_write.get(&WriteId::of(position, target, write)).copied()
+    }
+}
+
+/// A transaction can have two writes with one key, if it changed a row's key and inserted another
+/// row under the former one.
+#[derive(PartialEq, Eq, Hash)]
+struct WriteId {
+    position: usize,
+    row: UndoRowId,
+    is_delete: bool,
+}
+
+impl WriteId {
+    fn of(position: usize, target: &UndoTarget, write: &UndoWrite) -> WriteId {
+        WriteId {
+            position,
+            row: target.id_of(write.row()),
+            is_delete: write.operation == Operation::Delete,
+        }
+    }
+}
+
+#[derive(Default)]
+struct OriginalRow {
+    values: Option<PackedRow>,
+    writes: usize,
+}
+
+#[derive(Default)]
+struct Originals {
+    rows: Vec<OriginalRow>,
+    /// The index in `rows` of each write's row.
+    by_write: HashMap<WriteId, usize>,
+    /// The same, by the key under which the next older transaction left each row.
+    by_key: HashMap<UndoRowId, usize>,
+}
+
+impl Originals {
+    /// Adds the writes of a transaction that is older than all added before.
+    fn add(&mut self, writer: &UndoWriter, position: usize) {
+        let mut earlier_keys = Vec::new();
+        for write in &writer.writes {
+            let target = &writer.targets[write.table];
+            if target.key.is_empty() {
+                continue;
+            }
+            let later_key = match write.operation {
+                Operation::Insert => target.id_of(&write.wanted),
+                _ => target.id_of(&write.expected),
+            };
+            let index = self.by_key.remove(&later_key).unwrap_or(self.rows.len());
+            if index == self.rows.len() {
+                self.rows.push(OriginalRow::default());
+            }
+
+            let row = &mut self.rows[index];
+            row.writes += 1;
+            row.values = match write.operation {
+                Operation::Insert => Some(write.wanted.clone()),
+                Operation::Update => {
+                    Some(row.values.take().unwrap_or_default().with(&write.wanted))
+                }
+                Operation::Delete | Operation::Truncate => None,
+            };
+            self.by_write
+                .insert(WriteId::of(position, target, write), index);
+            earlier_keys.push((target.id_of(write.row()), index));
+        }
+        // If two rows swapped keys, adding these earlier would confuse one row with the other.
+        self.by_key.extend(earlier_keys);
+    }
+
+    /// Frees the memory of the rows that only one transaction changed, whose write has the original.
+    fn forget_single_writes(&mut self) {
+        self.by_key = HashMap::new();
+        self.by_write
+            .retain(|_, index| self.rows[*index].writes > 1);
+        for row in self.rows.iter_mut().filter(|row| row.writes == 1) {
+            row.values = None;
+        }
+    }
+}
+
+/// The rows that the request inserted into the target, and their inserted descendants.
+#[derive(Default)]
+pub struct TargetFamily {
+    rows: HashSet<UndoRowId>,
+    keys: HashSet<ParentKey>,
+}
+
+impl TargetFamily {
+    /// Checks whether an inserted row must stay if its inserted `parent` does. An imported
+    /// question's link to a tag stays with the question, but not with the tag, or one reused tag
+    /// would keep the whole import.
+    pub fn follows(&self, row: &UndoRowId, parent: &ParentKey) -> bool {
+        !self.rows.contains(row) || self.keys.contains(parent)
+    }
+}
+
+/// All rows that the request inserted, each with the keys by which others can reference it.
+#[derive(Default)]
+struct InsertedRows {
+    rows: Vec<(UndoRowId, Vec<ParentKey>)>,
+    /// The indexes in `rows` of the rows that reference each key.
+    children: HashMap<ParentKey, Vec<usize>>,
+}
+
+impl InsertedRows {
+    fn add(&mut self, writer: &UndoWriter) {
+        for (index, own) in by_table(&writer.writes) {
+            let target = &writer.targets[index];
+            let keys = writer.keys.iter();
+            let outgoing: Vec<_> = keys
+                .clone()
+                .filter(|key| target.relatives.contains(&key.constraint.table))
+                .collect();
+            let incoming: HashSet<_> = keys
+                .filter(|key| target.relatives.contains(&key.constraint.referenced))
+                .map(|key| (key.constraint.referenced, &key.parent_columns))
+                .collect();
+
+            for write in own.iter().filter(|one| one.operation == Operation::Delete) {
+                pgrx::check_for_interrupts!();
+                let row = &write.expected;
+                for key in &outgoing {
+                    if let Some(values) = parent_of(key, |name| row.get(name)) {
+                        let parent = (key.constraint.referenced, values);
+                        self.children
+                            .entry(parent)
+                            .or_default()
+                            .push(self.rows.len());
+                    }
+                }
+                let own_keys = incoming
+                    .iter()
+                    .map(|(table, columns)| (*table, row.project(columns)));
+                self.rows.push((target.id_of(row), own_keys.collect()));
+            }
+        }
+    }
+
+    fn family_of(mut self, target: Option<Oid>) -> TargetFamily {
+        let mut family = TargetFamily::default();
+        let mut pending: Vec<_> = (0..self.rows.len())
+            .filter(|index| Some(self.rows[*index].0.table) == target)
+            .collect();
+        while let Some(index) = pending.pop() {
+            let (row, keys) = &mut self.rows[index];
+            family.rows.insert(row.clone());
+            for key in keys.drain(..) {
+                pending.extend(self.children.remove(&key).unwrap_or_default());
+                family.keys.insert(key);
+            }
+        }
+        family
+    }
+}
