@@ -97,4 +97,7 @@ mod claims {
         pub mod sessions;
         pub mod stored;
     }
+    pub mod undo {
+        pub mod concurrency;
+    }
 }

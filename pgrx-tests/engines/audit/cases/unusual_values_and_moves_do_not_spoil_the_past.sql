@@ -1,7 +1,7 @@
 -- modules: none
 -- The audited table hooks holds json that jsonb cannot represent, and is read and restored. Then
 -- UPDATEs move rows of tasks to a partition whose trigger discards one of them.
-\ir ../undoing.sql
+\ir ../../../undo/undoing.sql
 CREATE TABLE hooks (id int PRIMARY KEY, payload json, more json[], state int, fax int);
 INSERT INTO hooks VALUES (0, '"\u0000"');
 SELECT audit_changes('hooks'), set_option('hooks', 'record', 'changes');

@@ -9,7 +9,6 @@ mod migrations;
 mod recording;
 mod reviewer;
 mod tampering;
-mod undo;
 mod verdicts;
 
 use crate::claims::support::client::number as count;

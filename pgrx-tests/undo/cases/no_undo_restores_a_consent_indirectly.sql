@@ -1,7 +1,7 @@
 -- modules: none
 -- Consents are derived by a rollup, by a trigger and by a generated column. People withdraw, and that is undone.
 \ir ../reverting.sql
-\ir ../../../support/race.sql
+\ir ../../support/race.sql
 CREATE TABLE users (id int PRIMARY KEY, salary int, name text, rolled boolean, copied boolean DEFAULT true,
     shares boolean DEFAULT true, suspended boolean DEFAULT false, shown boolean GENERATED ALWAYS AS (shares AND NOT suspended) STORED);
 CREATE TABLE answers (id serial PRIMARY KEY, user_id int REFERENCES users, granted boolean);

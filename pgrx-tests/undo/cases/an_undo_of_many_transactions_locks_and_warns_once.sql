@@ -2,7 +2,7 @@
 -- A job updates each profile twice, and commits after each row. Two of the owners then delete their
 -- accounts, and the job is undone. Afterwards, two sessions undo deletions from a table without a key.
 \ir ../undoing.sql
-\ir ../../../support/race.sql
+\ir ../../support/race.sql
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE profiles (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE CASCADE, settings json, api_token text);
 CREATE TABLE labels (name text);

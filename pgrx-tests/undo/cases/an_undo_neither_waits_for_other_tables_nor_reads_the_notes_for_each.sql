@@ -2,7 +2,7 @@
 -- Twenty tables share a log. An UPDATE of one is undone while a second session holds the lock of an
 -- ALTER TABLE on another.
 \ir ../undoing.sql
-\ir ../../ddl/session.sql
+\ir ../../engines/ddl/session.sql
 SELECT format('CREATE TABLE list_%s (id int PRIMARY KEY, price int); INSERT INTO list_%1$s VALUES (1, 30);
                SELECT audit_changes(''list_%1$s'')', n)
 FROM generate_series(1, 20) n \gexec

@@ -1,7 +1,7 @@
 -- modules: none
 -- A script suspends users, which ends their consent to a benchmark. The log has only changed columns.
 \ir ../offers.sql
-\ir ../../../support/race.sql
+\ir ../../support/race.sql
 CREATE TABLE members (id int PRIMARY KEY, user_id int NOT NULL UNIQUE, pay int, team text, agreed boolean, active boolean);
 INSERT INTO members SELECT n, 100 + n, 40 + n, 'a', true, true FROM generate_series(1, 6) n;
 SELECT benchmark_table(name => 'pays', target => 'members', subject => 'user_id', value => 'pay', consent => 'agreed AND active', dimensions => '{team}');

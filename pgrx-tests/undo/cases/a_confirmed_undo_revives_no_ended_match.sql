@@ -1,7 +1,7 @@
 -- modules: none
 -- The choices of a mutual choice are deleted by mistake, before or after people end their matches.
 \ir ../offers.sql
-\ir ../../../support/race.sql
+\ir ../../support/race.sql
 SET timezone = 'Asia/Tokyo';
 CREATE TABLE likes (id serial PRIMARY KEY, fair timestamptz NOT NULL DEFAULT '2020-01-01', who text NOT NULL, whom text NOT NULL,
                     yes boolean DEFAULT true, UNIQUE (fair, who, whom));

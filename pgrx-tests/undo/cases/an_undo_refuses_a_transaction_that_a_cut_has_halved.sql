@@ -2,7 +2,7 @@
 -- One transaction inserts a debit and a credit. Pruning removes only the debit's entry before
 -- someone tries to undo the transaction.
 SET search_path = public, community_core;
-\ir ../../ddl/session.sql
+\ir ../../engines/ddl/session.sql
 CREATE TABLE debits (id int PRIMARY KEY);
 CREATE TABLE credits (id int PRIMARY KEY);
 SELECT audit_changes('debits'), audit_changes('credits');

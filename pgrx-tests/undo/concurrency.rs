@@ -1,6 +1,6 @@
 //! An undo beside a writer that has not committed yet.
 
-use super::{count, run};
+use crate::claims::support::client::{number as count, run};
 use crate::claims::support::cluster::{Database, sqlstate, wait_until_blocked};
 
 #[test]
