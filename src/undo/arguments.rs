@@ -56,8 +56,6 @@ pub struct UndoRequest<'a> {
     pub keep_later: &'a [String],
     pub skip: &'a [String],
     pub mode: UndoMode,
-    /// Applies the changes that `at_commit` rollups have buffered.
-    pub apply_waiting_writes: fn(),
 }
 
 /// The arguments `keep_later` and `skip`, resolved to schema-qualified tables.

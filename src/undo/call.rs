@@ -23,7 +23,6 @@ use super::revert::repeated_changes::WrittenRows;
 use super::revert::target_rule;
 use super::transaction::{GroupedEntries, Undo};
 use super::writing::writer::{self, UndoWriter};
-use crate::attachment::feature::Engine;
 use crate::engines::audit::Source;
 use crate::engines::audit::layout::EntryLayout;
 use crate::error::{self, undo as errors};
@@ -45,8 +44,8 @@ pub struct UndoResult {
     pub log: String,
 }
 
-pub fn undo(request: &UndoRequest, engines: &[&'static Engine]) -> UndoResult {
-    let selected = SelectedTransactions::of(request, engines);
+pub fn undo(request: &UndoRequest) -> UndoResult {
+    let selected = SelectedTransactions::of(request);
     let mut staying = StayingRows::default();
     if let Some(overview) = &selected.overview {
         staying.family = overview.family.clone();
@@ -81,7 +80,6 @@ pub fn undo(request: &UndoRequest, engines: &[&'static Engine]) -> UndoResult {
 /// Everything about a call that stays the same in all its attempts.
 struct SelectedTransactions<'a> {
     request: &'a UndoRequest<'a>,
-    engines: &'a [&'static Engine],
     layout: EntryLayout,
     /// The id of one entry of each transaction, newest first.
     entry_ids: Vec<String>,
@@ -93,7 +91,7 @@ struct SelectedTransactions<'a> {
 }
 
 impl<'a> SelectedTransactions<'a> {
-    fn of(request: &'a UndoRequest<'a>, engines: &'a [&'static Engine]) -> Self {
+    fn of(request: &'a UndoRequest<'a>) -> Self {
         let is_revert = request.mode == UndoMode::Revert;
         let (layout, entry_ids, context) = match request.selection {
             UndoSelection::Entry(entry) => {
@@ -119,12 +117,10 @@ impl<'a> SelectedTransactions<'a> {
         };
 
         let arguments = UndoArguments::resolve(&layout, request, &entry_ids);
-        let read_overview =
-            || RequestOverview::read(&layout, request, &arguments, &entry_ids, engines);
+        let read_overview = || RequestOverview::read(&layout, request, &arguments, &entry_ids);
         SelectedTransactions {
             overview: is_revert.then(|| writer::in_context(&context, read_overview)),
             request,
-            engines,
             layout,
             entry_ids,
             context,
@@ -145,7 +141,7 @@ impl<'a> SelectedTransactions<'a> {
             decisions: Decisions::new(request, arguments, self.overview.as_ref(), staying),
             activity: LogActivity::new(layout),
             consents: Vec::new(),
-            derived: DerivedConsents::new(request.apply_waiting_writes),
+            derived: DerivedConsents::default(),
             trees: ChangedTrees::default(),
             deferred: DeferredViolations::default(),
             written: WrittenRows::default(),
@@ -164,7 +160,7 @@ impl<'a> SelectedTransactions<'a> {
             );
             if let Some((undo, entries)) = found {
                 let began = transaction::clock();
-                writer.begin(self.engines, &undo.changed_tables(&entries));
+                writer.begin(&undo.changed_tables(&entries));
                 writer::in_context(&self.context, || {
                     attempt.undo(&undo, entries, writer, &mut conflicts)
                 });

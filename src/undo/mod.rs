@@ -37,7 +37,6 @@ mod transaction;
 mod warnings;
 mod writing;
 
-use crate::engines::{all, apply_waiting_writes};
 use crate::error::required;
 use crate::pg::arguments::Regclass;
 use crate::pg::limited::{MB, NameList, Short};
@@ -71,9 +70,8 @@ fn undo_transaction(
         keep_later: &[],
         skip: &[],
         mode: UndoMode::Transaction,
-        apply_waiting_writes,
     };
-    let rows = undo(&request, &all()).rows.into_iter();
+    let rows = undo(&request).rows.into_iter();
     TableIterator::new(rows.map(|row| {
         let operation = row.written_operation();
         (row.table, row.key, operation)
@@ -103,9 +101,8 @@ fn undo_changes(
         keep_later: &required(keep_later, "keep_later").0,
         skip: &required(skip, "skip").0,
         mode: UndoMode::Changes,
-        apply_waiting_writes,
     };
-    let rows = undo(&request, &all()).rows.into_iter();
+    let rows = undo(&request).rows.into_iter();
     TableIterator::new(rows.map(|row| {
         let operation = row.written_operation();
         (row.table, row.key, operation, row.kept)
@@ -140,15 +137,14 @@ fn revert_changes(
         keep_later: &[],
         skip: &[],
         mode: UndoMode::Revert,
-        apply_waiting_writes,
     };
     let confirmed = required(confirm, "confirm").0;
     revert::require_known_confirmations(&confirmed);
 
     let lines = if required(dry_run, "dry_run") {
-        revert::preview(&request, &all())
+        revert::preview(&request)
     } else {
-        revert::revert(&request, &all(), &confirmed)
+        revert::revert(&request, &confirmed)
     };
     TableIterator::new(lines.into_iter().map(|line| {
         let later = line.later.as_deref();
@@ -185,7 +181,6 @@ fn restore_row(
         } else {
             RowSide::New
         },
-        apply_waiting_writes,
     };
-    JsonbText(restore::restore(&request, &all()))
+    JsonbText(restore::restore(&request))
 }

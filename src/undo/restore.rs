@@ -17,7 +17,7 @@ use super::reading::packed_row::PackedRow;
 use super::writing::bookkeeping::{self, next_bookkeeping_values};
 use super::writing::writer::{self, UndoWriter};
 use super::{guards, warnings};
-use crate::attachment::feature::{DerivedData, Engine};
+use crate::attachment::feature::DerivedData;
 use crate::engines::audit::images::ImageColumn;
 use crate::engines::audit::version::{self, RowVersion};
 use crate::engines::audit::{
@@ -40,12 +40,10 @@ pub struct RestoreRequest<'a> {
     pub overrides: &'a str,
     /// Selects the version before (`Old`) or after (`New`) the entry's change.
     pub side: RowSide,
-    /// Applies the changes that `at_commit` rollups have buffered.
-    pub apply_waiting_writes: fn(),
 }
 
 /// Updates or reinserts the row. Returns the audited columns that the caller may read, as JSON.
-pub fn restore(request: &RestoreRequest, engines: &[&'static Engine]) -> String {
+pub fn restore(request: &RestoreRequest) -> String {
     guards::open_log(request.table);
     if !guards::has_privilege(request.table, "INSERT, UPDATE") {
         error::raise(errors::unwritable_table(&table_name(request.table)));
@@ -57,7 +55,7 @@ pub fn restore(request: &RestoreRequest, engines: &[&'static Engine]) -> String 
         request.key,
     ));
     let mut writer = UndoWriter::default();
-    writer.begin(engines, &[request.table]);
+    writer.begin(&[request.table]);
     let mut target = UndoTarget::of(
         request.table,
         &audited_row.reader.recording,
@@ -129,7 +127,7 @@ fn write_checked(request: &RestoreRequest, writer: &mut UndoWriter, overrides: &
     if !has_position {
         tree = StoredTree::changed_by(&writer.targets[0], &writer.writes);
     }
-    let mut derived = DerivedConsents::new(request.apply_waiting_writes);
+    let mut derived = DerivedConsents::default();
     derived.before_writes(writer);
     let consents = ConsentCheck::before_writes(writer);
 

@@ -7,6 +7,7 @@
 
 use super::consent::{ConsentChange, ConsentEffect};
 use crate::attachment::feature::{Consent, ConsentRule, DerivedData};
+use crate::engines;
 use crate::engines::audit::{ENTRY_SETTINGS, table_name};
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::triggers;
@@ -22,8 +23,8 @@ const TABLES_OF_OWNERS: &str = "
 SELECT oid FROM pg_class WHERE relkind IN ('r', 'p') AND relowner = ANY ($1)
   AND relnamespace NOT IN ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)";
 
+#[derive(Default)]
 pub struct DerivedConsents {
-    apply_waiting_writes: fn(),
     /// The rules that no write so far can have affected. They are read at the first write.
     unaffected: Option<Vec<ConsentRule>>,
     /// The other rules, each with the moment before the first write that can affect it.
@@ -31,15 +32,6 @@ pub struct DerivedConsents {
 }
 
 impl DerivedConsents {
-    /// `apply_waiting_writes` must bring the rollups with `at_commit` up to date.
-    pub fn new(apply_waiting_writes: fn()) -> DerivedConsents {
-        DerivedConsents {
-            apply_waiting_writes,
-            unaffected: None,
-            affected: Vec::new(),
-        }
-    }
-
     /// Call this before the writes of each transaction.
     pub fn before_writes(&mut self, writer: &UndoWriter) {
         if writer.writes.is_empty() {
@@ -65,7 +57,7 @@ impl DerivedConsents {
 
         if !affected.is_empty() {
             // The caller may have recorded a real consent earlier in this transaction.
-            (self.apply_waiting_writes)();
+            engines::apply_waiting_writes();
             let mark = WriteMark::now();
             self.affected
                 .extend(affected.into_iter().map(|rule| (rule, mark)));
@@ -79,7 +71,7 @@ impl DerivedConsents {
         if self.affected.is_empty() {
             return;
         }
-        (self.apply_waiting_writes)();
+        engines::apply_waiting_writes();
 
         let explained: BTreeSet<_> = changes
             .iter()
@@ -116,7 +108,7 @@ fn all_rules(writer: &UndoWriter) -> Vec<ConsentRule> {
 
     let owners: Vec<_> = writer.targets.iter().map(|one| one.table.owner).collect();
     let tables: Vec<Oid> = query::values(TABLES_OF_OWNERS, &[owners.into()]);
-    for engine in &writer.engines {
+    for engine in engines::all() {
         rules.extend((engine.consent_rules_of_views)(&tables));
     }
     rules.into_iter().map(with_all_inputs).collect()

@@ -1,8 +1,9 @@
 //! Connects a table that an undo writes with a feature that reads consents or choices from it.
 
 use super::target::{UndoTarget, with_generating_columns};
-use crate::attachment::feature::{ConsentRule, Engine};
+use crate::attachment::feature::ConsentRule;
 use crate::attachment::store::Attachment;
+use crate::engines;
 use crate::undo::reading::packed_row::PackedRow;
 use std::rc::Rc;
 
@@ -14,17 +15,13 @@ pub struct ConsentSource {
 
 /// Returns the rules of all features that read consents from `target`, from one of its partitions,
 /// or from a table of which it is a partition.
-pub fn rules_of(
-    target: &UndoTarget,
-    engines: &[&Engine],
-    attachments: &[Attachment],
-) -> Vec<Rc<ConsentRule>> {
+pub fn rules_of(target: &UndoTarget, attachments: &[Attachment]) -> Vec<Rc<ConsentRule>> {
     let of_triggers = attachments
         .iter()
         .filter(|one| target.relatives.contains(&one.table.oid))
         .filter_map(|one| one.spec.consent_rule(&one.table));
-    let of_views = engines
-        .iter()
+    let of_views = engines::all()
+        .into_iter()
         .flat_map(|engine| (engine.consent_rules_of_views)(&target.relatives));
     of_triggers
         .chain(of_views)

@@ -27,7 +27,6 @@ use super::arguments::UndoRequest;
 use super::call::{self, UndoResult};
 use super::outcome::{ChangeWeight, UndoneRow};
 use super::planning::stay::StayReason;
-use crate::attachment::feature::Engine;
 use crate::attachment::literal::text_array;
 use crate::error::{self, undo as errors};
 use crate::pg::transaction::subtransaction::run_and_roll_back;
@@ -36,17 +35,13 @@ use pgrx::PgLogLevel;
 use std::collections::BTreeSet;
 
 /// Returns what [`revert`] would return, and changes nothing.
-pub fn preview(request: &UndoRequest, engines: &[&'static Engine]) -> Vec<RevertLine> {
-    lines::of(&run_and_roll_back(|| call::undo(request, engines)))
+pub fn preview(request: &UndoRequest) -> Vec<RevertLine> {
+    lines::of(&run_and_roll_back(|| call::undo(request)))
 }
 
 /// Raises 55000 if nothing can be reverted, or if `confirmed` lacks a needed confirmation.
-pub fn revert(
-    request: &UndoRequest,
-    engines: &[&'static Engine],
-    confirmed: &[String],
-) -> Vec<RevertLine> {
-    let result = call::undo(request, engines);
+pub fn revert(request: &UndoRequest, confirmed: &[String]) -> Vec<RevertLine> {
+    let result = call::undo(request);
     let lines = lines::of(&result);
     let mut detail = lines::summary(&lines);
     let is_partial = result.rows.iter().any(UndoneRow::keeps_something);

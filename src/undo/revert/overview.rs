@@ -6,7 +6,6 @@
 //! two transactions changed a price from 10 to 20 and then to 30, a current price of 10 means that
 //! both are already reverted.
 
-use crate::attachment::feature::Engine;
 use crate::engines::audit::layout::EntryLayout;
 use crate::engines::audit::{Operation, table_name};
 use crate::error::{self, undo as errors};
@@ -40,7 +39,6 @@ impl RequestOverview {
         request: &UndoRequest,
         arguments: &UndoArguments,
         entry_ids: &[String],
-        engines: &[&'static Engine],
     ) -> RequestOverview {
         let has_target = request.target != layout.log.table;
         let with_ancestors = [vec![request.target], lookup::ancestors(request.target)].concat();
@@ -65,7 +63,7 @@ impl RequestOverview {
                 continue;
             };
             let tables = undo.changed_tables(&entries);
-            writer.begin(engines, &tables);
+            writer.begin(&tables);
             changed.extend(tables);
             undo.plan(&mut writer, entries, arguments);
 

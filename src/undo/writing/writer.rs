@@ -6,9 +6,10 @@
 
 use super::constraints::{self, TargetForeignKey, UniqueIndex};
 use super::statements;
-use crate::attachment::feature::{ConsentRule, DerivedData, Engine};
+use crate::attachment::feature::{ConsentRule, DerivedData};
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::trigger;
+use crate::engines;
 use crate::engines::audit::{Operation, TEXT_SETTINGS, waiting};
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::constraints::KeyAction;
@@ -29,7 +30,6 @@ use std::rc::Rc;
 
 #[derive(Default)]
 pub struct UndoWriter {
-    pub engines: Vec<&'static Engine>,
     /// The attachments of all tables in the database, not only of the targets.
     pub attachments: Vec<Attachment>,
     /// The columns and tables that attachments maintain, such as a rollup's `posts.like_count`.
@@ -83,7 +83,7 @@ impl UndoWriter {
     ///
     /// The locks keep migrations from changing the attachments and foreign keys of these tables,
     /// so the catalog is read again only for a table that no previous transaction of the call had.
-    pub fn begin(&mut self, engines: &[&'static Engine], tables: &[Oid]) {
+    pub fn begin(&mut self, tables: &[Oid]) {
         self.targets.clear();
         self.writes.clear();
         self.derived_tables.clear();
@@ -94,8 +94,7 @@ impl UndoWriter {
         let is_known = |table| self.locked_tables.contains(table);
         if self.attachments.is_empty() || !tables.iter().all(is_known) {
             self.locked_tables.extend(tables);
-            self.engines = engines.to_vec();
-            self.attachments = store::on(engines, &trigger::tables());
+            self.attachments = store::on(&engines::all(), &trigger::tables());
             let attachments = self.attachments.iter();
             self.derived = attachments
                 .flat_map(|one| one.spec.derived_data(&one.table))
@@ -123,7 +122,7 @@ impl UndoWriter {
                 self.indexes.push(index);
             }
 
-            let read = || consent_source::rules_of(target, &self.engines, &self.attachments);
+            let read = || consent_source::rules_of(target, &self.attachments);
             let known = self.consent_rules_by_table.entry(target.table.oid);
             for rule in known.or_insert_with(read).clone() {
                 self.consent_sources.push(ConsentSource {
