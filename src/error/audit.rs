@@ -253,6 +253,15 @@ errors! {
     records_not_erasable(log: &str, reason: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "records cannot be erased from audit log {log} because {reason}",
         "Use a table with a primary key, and a log with record_id whose old and new rows are listed in erasable.";
+    undated(log: &str, column: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "an entry of audit log {log} has no time, and two columns of its table have had the name \"{column}\"",
+        "Read the entry in the log, and write the former values yourself.";
+    /// Raised if an UPDATE moves an audited row to another partition, where a BEFORE INSERT trigger
+    /// discards it. The audit entries would pair old and new versions of different rows, and
+    /// undoing them would destroy a row.
+    skipped_move(table: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
+        "a trigger discards a row that this UPDATE moves to another partition of {table}, which a recording cannot follow",
+        "Remove that row with DELETE, and then update the others.";
     no_history(log: &str, what: &str, column: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "audit log {log} does not record {what}",
         "Audit the table in a log with the column {column}.";

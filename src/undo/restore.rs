@@ -107,7 +107,7 @@ pub fn restore(request: &RestoreRequest) -> String {
         let mut conflicts = Conflicts::default();
         writer.check(&mut conflicts);
         conflicts.raise_any(None);
-        write_checked(request, &mut writer, &overrides);
+        write_checked(&mut writer, &overrides);
 
         let target = &writer.targets[0];
         warnings::of_fills(&writer.sent, target, &writer.writes, &overrides);
@@ -121,7 +121,7 @@ pub fn restore(request: &RestoreRequest) -> String {
 
 /// Writes the row, and raises an error if that restores a consent or breaks a tree. A caller who
 /// overrides `lft` or `path` has chosen the node's position, and may correct the other nodes next.
-fn write_checked(request: &RestoreRequest, writer: &mut UndoWriter, overrides: &PackedRow) {
+fn write_checked(writer: &mut UndoWriter, overrides: &PackedRow) {
     let has_position = overrides.has("lft") || overrides.has("path");
     let mut tree = None;
     if !has_position {

@@ -53,8 +53,8 @@
 //! Verification and exports check that their snapshot is younger than any rewrite
 //! (`pg/transaction/rewrite.rs`).
 
-mod compat;
 pub mod exposure;
+mod feature;
 pub mod findings;
 mod history;
 pub mod log;
@@ -71,12 +71,13 @@ mod triggers;
 // `src/undo/` uses only these items and `spec`. `scripts/check-house` enforces that.
 pub use history::{audited_row::AuditedRow, order::has_pseudonym, reader::HistoryReader};
 pub use history::{spelling, version};
+pub use log::audited_tables::{current_log, tables_of};
 pub use log::removal::{postponed, waiting};
 pub use log::{ENTRY_SETTINGS, KeyType, Log, OpenLog, TEXT_SETTINGS, table_name};
 pub use log::{note::is_on_hold, setup::create::erases_accounts};
 pub use operation::Operation;
 pub use reading::{entry, image, key, layout, notes, scope};
-pub use recording::{current_log, images, is_on as is_recorded, mapping::is_string, tables_of};
+pub use recording::{images, is_on as is_recorded, mapping::is_string};
 pub use source::Source;
 
 use crate::error::{self, required};
@@ -145,7 +146,7 @@ fn seal_audit_shape(log: default!(Option<Regclass>, "NULL")) {
 fn audit_before_ddl(target: Regclass) {
     let _snapshot = Snapshot::PerQuery.enter();
     catalog::require_owner(&target.open());
-    log::setup::follow::before(target.oid());
+    recording::follow_log::before(target.oid());
     recording::follow::before(target.oid());
 }
 
@@ -153,7 +154,7 @@ fn audit_before_ddl(target: Regclass) {
 fn audit_after_ddl(target: Regclass) {
     let _snapshot = Snapshot::PerQuery.enter();
     catalog::require_owner(&target.open());
-    log::setup::follow::after(target.oid());
+    recording::follow_log::after(target.oid());
     recording::follow::after(target.oid());
 }
 

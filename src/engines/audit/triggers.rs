@@ -118,7 +118,7 @@ fn erase_rows_of(account: Uuid) {
 fn audit_record<'a>(trigger: &'a PgTrigger<'a>) -> AuditTriggerResult<'a> {
     let _snapshot = Snapshot::PerQuery.enter();
     if has_unpaired_row(trigger) {
-        error::raise(error::undo::skipped_move(&name(trigger)));
+        error::raise(error::audit::skipped_move(&name(trigger)));
     }
     if !moved_rows::watch(trigger) {
         capture::record(trigger, &relation(trigger), operation(trigger));

@@ -12,6 +12,8 @@
 use super::statements;
 use crate::attachment::store;
 use crate::attachment::table::Table;
+use crate::engines::audit::log::audited_tables;
+use crate::engines::audit::log::insert_columns;
 use crate::engines::audit::log::note;
 use crate::engines::audit::log::personal::ValueFormat;
 use crate::engines::audit::log::sealing::{seal, stamps};
@@ -24,7 +26,6 @@ use crate::engines::audit::reading::layout::EntryLayout;
 use crate::engines::audit::reading::names::TableAlias;
 use crate::engines::audit::reading::timeline::Timeline;
 use crate::engines::audit::recording::entry_sql::BULK_IDS;
-use crate::engines::audit::recording::{self, mapping};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
@@ -94,7 +95,7 @@ impl HistoryReader {
         // Locking the table processes pending invalidation messages, which evict an outdated
         // reader.
         drop(catalog::open(table));
-        if log.is_some() && log != recording::current_log(table) {
+        if log.is_some() && log != audited_tables::current_log(table) {
             return HistoryReader::new(table, log, &[]).into();
         }
 
@@ -114,11 +115,11 @@ impl HistoryReader {
     /// log.
     pub fn new(table: Oid, log: Option<Oid>, former: &[TableAlias]) -> HistoryReader {
         let relation = catalog::open(table);
-        let present = recording::current_log(table);
+        let present = audited_tables::current_log(table);
         let Some(log) = log.or(present).map(Log::open) else {
             error::raise(error::audit::not_recorded(&table_name(table)))
         };
-        let tables = recording::with_partitions(table);
+        let tables = audited_tables::with_partitions(table);
         let last_note = note::last(&log);
         let timeline = Timeline::read(&log, &tables, former);
 
@@ -130,7 +131,7 @@ impl HistoryReader {
                     .left
                     .clone()
                     .flatten()
-                    .unwrap_or_else(|| mapping::by_column_names(&relation, &log, &[]));
+                    .unwrap_or_else(|| insert_columns::by_column_names(&relation, &log, &[]));
                 mapping.retain(|column, _| log.column_index(column).is_some());
                 Recording {
                     log: log.relation.clone(),
@@ -139,7 +140,7 @@ impl HistoryReader {
                 }
             }
         };
-        recording::require_own_entries(&log, &recording, &tables);
+        audited_tables::require_own_entries(&log, &recording, &tables);
 
         let key = KeyReader::of(&relation);
         let names = timeline

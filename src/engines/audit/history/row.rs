@@ -10,7 +10,6 @@ use super::audited_row::AuditedRow;
 use super::instant::Instant;
 use super::replay::Replay;
 use super::{order, spelling, table, version};
-use crate::engines::audit::compat;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::reading::entry::LogEntry;
@@ -19,9 +18,11 @@ use crate::engines::audit::reading::timeline::ChangeKind;
 use crate::engines::audit::recording::{self, images};
 use crate::engines::audit::source::Source;
 use crate::error;
+use crate::pg::catalog::columns;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::rewrite;
+use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 
 /// Returns the row as it was at `time`. Returns `None` if it did not exist then, has no entries, or
@@ -110,9 +111,9 @@ fn rebuild(
         }
     }
 
-    replay.values.retain(|name, value| {
-        names.contains(name) || !compat::is_virtual_null(reader.table, name, value)
-    });
+    replay
+        .values
+        .retain(|name, value| names.contains(name) || !is_virtual_null(reader.table, name, value));
     Some(replay.values)
 }
 
@@ -170,4 +171,10 @@ fn live_row(audited_row: &AuditedRow) -> Option<Image> {
         .run(|| query::values::<String>(&sql, &[]))
         .pop();
     image::parse(&found?)
+}
+
+/// Checks whether the logged JSON `value` is the null that release 0.5.0 wrote for a virtual
+/// generated column, instead of its real value.
+fn is_virtual_null(table: Oid, column: &str, value: &str) -> bool {
+    value == "null" && columns::named(table, column).is_some_and(|found| found.is_virtual())
 }

@@ -5,18 +5,20 @@
 //! latest hash (head) of each chain. [`sealing`] writes both before a commit, and [`proof`]
 //! verifies and exports them. [`removal`] prunes old entries and erases personal values, which
 //! [`personal`] makes possible without changing a hash. [`note`] records events such as a rename,
-//! and [`shape`] keeps older entries verifiable after a column is added.
+//! and [`shape`] keeps older entries verifiable after a column is added. [`audited_tables`] finds
+//! the tables that write to a log, and [`access`] checks who may read or change it.
 //!
 //! This file reads a log's definition from its triggers and the catalog, and caches it as a
 //! [`Log`]. Generated SQL gives the log the alias `l`, and its seals the alias `s`.
 
 pub mod accepted;
 pub mod access;
+pub mod audited_tables;
 pub mod column_name;
 pub mod columns;
-mod feature;
 pub mod find;
 pub mod hash;
+pub mod insert_columns;
 pub mod note;
 pub mod options;
 pub mod owner_indexes;

@@ -6,6 +6,7 @@ use crate::engines::audit::history::audited_row::AuditedRow;
 use crate::engines::audit::history::reader::HistoryReader;
 use crate::engines::audit::history::{former_logs, spelling};
 use crate::engines::audit::log::access;
+use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::note::GapCause;
 use crate::engines::audit::log::removal::subjects::ErasureSubjects;
 use crate::engines::audit::log::removal::{erase::erase_subjects, postponed};
@@ -15,7 +16,6 @@ use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::repetition;
 use crate::engines::audit::log_copies::{earlier, entries};
 use crate::engines::audit::reading::timeline::Timeline;
-use crate::engines::audit::recording;
 use crate::pg::catalog;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
@@ -93,7 +93,7 @@ pub fn erase_records(readers: &[Rc<HistoryReader>], keys: &[String]) -> (i64, i6
 /// stopped. Dropping the audit triggers counts as a stop only in a log that the extension created.
 /// It does not save the column mapping, without which reading a custom log could fail the erasure.
 pub fn all_readers(table: Oid) -> Vec<Rc<HistoryReader>> {
-    let present = recording::current_log(table);
+    let present = audited_tables::current_log(table);
     let mut readers = Vec::new();
     if present.is_some() {
         readers.push(HistoryReader::of(table, None));
@@ -102,7 +102,7 @@ pub fn all_readers(table: Oid) -> Vec<Rc<HistoryReader>> {
         .first()
         .map(|reader| reader.timeline.aliases.clone())
         .unwrap_or_default();
-    let tables = recording::with_partitions(table);
+    let tables = audited_tables::with_partitions(table);
 
     // Skip a damaged log, so that it does not prevent erasure from the others. A lock timeout or a
     // deadlock is raised, because that log may contain the values to erase.

@@ -3,9 +3,9 @@
 
 use crate::attachment::table::Table;
 use crate::engines::audit::log::ENTRY_SETTINGS;
+use crate::engines::audit::log::insert_columns::greatest_number;
 use crate::engines::audit::reading::image::Image;
-use crate::engines::audit::recording::entry_sql::hashed_if;
-use crate::engines::audit::recording::mapping::greatest_number;
+use crate::engines::audit::reading::key::hashed_if;
 use crate::engines::audit::spec::key_columns;
 use crate::pg::catalog::{self, operators, quote_ident};
 use crate::pg::context::with_settings;

@@ -9,6 +9,7 @@ use crate::attachment::table::Table;
 use crate::engines::audit::history::reader::HistoryReader;
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::access;
+use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::note::{self, TableIdentity};
 use crate::engines::audit::log::options;
 use crate::engines::audit::log::personal::ValueFormat;
@@ -17,7 +18,6 @@ use crate::engines::audit::reading::layout::{EntryLayout, of_log};
 use crate::engines::audit::reading::names::TableAlias;
 use crate::engines::audit::reading::notes;
 use crate::engines::audit::reading::timeline::{ChangeKind, Timeline};
-use crate::engines::audit::recording;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
 use crate::pg::catalog::{self, quote_ident, quote_literal};
@@ -117,7 +117,7 @@ impl LoggedTable {
 
     pub(super) fn by_name(table: &Table, spec: &Recording) -> Option<LoggedTable> {
         let log = Log::look_up(table.name_in_schema(&spec.schema, &spec.log).find()?).ok()?;
-        let timeline = Timeline::read(&log, &recording::with_partitions(table.oid), &[]);
+        let timeline = Timeline::read(&log, &audited_tables::with_partitions(table.oid), &[]);
         let layout = EntryLayout::new(log, vec![spec.mapping.clone()]);
         let known_by = KnownBy::Names(timeline.into());
         Some(LoggedTable::new(layout, known_by, NOW))

@@ -13,11 +13,11 @@ use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::history::order;
 use crate::engines::audit::history::reader::HistoryReader;
+use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::removal::postponed;
 use crate::engines::audit::log::sealing::unsealed;
 use crate::engines::audit::log::{Log, personal};
 use crate::engines::audit::reading::entry::LogEntry;
-use crate::engines::audit::recording;
 use crate::engines::audit::spec::{Recording, key_columns};
 use crate::pg::catalog::{self, lookup};
 use crate::pg::limited::MemoryGrowth;
@@ -84,7 +84,7 @@ pub struct ErasureTarget {
 impl ErasureTarget {
     pub fn of(table: Oid) -> ErasureTarget {
         let log = match store::read::<Recording>(table) {
-            Some(spec) if spec.erasable => recording::log_of(&catalog::open(table), &spec),
+            Some(spec) if spec.erasable => audited_tables::log_of(&catalog::open(table), &spec),
             _ => None,
         };
         let mut target = ErasureTarget {

@@ -6,10 +6,10 @@ use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::history::former_logs;
 use crate::engines::audit::log::Log;
+use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::note::NoteEvent;
 use crate::engines::audit::reading::timeline::Timeline;
 use crate::engines::audit::reading::{names, notes};
-use crate::engines::audit::recording;
 use crate::engines::audit::spec::Recording;
 use crate::pg::catalog::{self, lookup};
 use pgrx::datum::TimestampWithTimeZone;
@@ -51,7 +51,7 @@ fn in_log(table: &Table, log: Oid) -> Option<StoppedRecording> {
         return None;
     };
 
-    let timeline = Timeline::read(&log, &recording::with_partitions(table.oid), &[]);
+    let timeline = Timeline::read(&log, &audited_tables::with_partitions(table.oid), &[]);
     // The note does not say whether the recording was erasable if release 0.6.0 wrote it, or if
     // `audit_tables` skipped the table from the start. Assume that it was, provided that a start
     // note or `record = changes` shows that the table was ever audited.

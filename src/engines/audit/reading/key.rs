@@ -7,7 +7,6 @@
 use super::image;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::log::note::TableIdentity;
-use crate::engines::audit::recording::entry_sql::{HASH_LENGTH, hashed_if};
 use crate::error;
 use crate::pg::catalog::{self, Column};
 use crate::pg::context::with_settings;
@@ -17,6 +16,10 @@ use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use serde_json::Value;
 use std::borrow::Borrow;
+
+/// The length of a hashed key: `sha256:` and 64 hex digits. A `varchar(n)` log column of at least
+/// this length stores the hash of a key that it would otherwise truncate.
+pub const HASH_LENGTH: i32 = 71;
 
 pub struct RowKey {
     /// The value of each key column as the caller wrote it, such as `007`.
@@ -222,4 +225,13 @@ pub fn actor_spellings(actor: &str) -> Vec<String> {
     }
     texts.dedup();
     texts
+}
+
+/// Returns SQL for a row's key as text, or for `sha256:<hex digits>` if the SQL condition `is_long`
+/// finds the key too long for the log's column or index.
+pub fn hashed_if(is_long: &str, key: &str) -> String {
+    format!(
+        "CASE WHEN {is_long}
+              THEN 'sha256:' || encode(sha256(convert_to(({key})::text, 'UTF8')), 'hex') ELSE ({key})::text END"
+    )
 }

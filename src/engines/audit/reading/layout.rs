@@ -9,9 +9,9 @@
 //! search path, which the log's policies may need.
 
 use super::names::TableAlias;
+use crate::engines::audit::log::insert_columns;
 use crate::engines::audit::log::personal::ValueFormat;
 use crate::engines::audit::log::{HAPPENED_AT, KeyType, OpenLog, STARTS};
-use crate::engines::audit::recording::mapping;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{self, Mapping};
 use crate::pg::catalog::operators::BUILT_IN_EQUAL;
@@ -56,7 +56,7 @@ impl EntryLayout {
     pub fn new(log: OpenLog, mut mappings: Vec<Mapping>) -> EntryLayout {
         let is_recorded = !mappings.is_empty();
         if !is_recorded {
-            mappings.push(mapping::by_column_names(
+            mappings.push(insert_columns::by_column_names(
                 &catalog::open(log.table),
                 &log,
                 &[],
@@ -161,7 +161,7 @@ impl EntryLayout {
     /// audited row, such as `orders.created_at`.
     pub fn dates_the_entry(&self, column: &str) -> bool {
         self.mappings.iter().all(|one| match one.get(column) {
-            Some(Source::Default(text)) => mapping::CALLS.contains(&text.as_str()),
+            Some(Source::Default(text)) => insert_columns::CALLS.contains(&text.as_str()),
             other => other.is_none(),
         })
     }

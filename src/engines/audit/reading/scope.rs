@@ -10,9 +10,9 @@ use super::notes;
 use super::timeline::Timeline;
 use crate::attachment::store;
 use crate::attachment::table::Table;
+use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::note::{self, Note};
 use crate::engines::audit::log::{Log, table_name};
-use crate::engines::audit::recording;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error::{self, audit as errors};
@@ -43,7 +43,7 @@ pub struct ListedTable {
 
 impl ListedTable {
     fn new(table: Table, recording: Option<Recording>, notes: &Rc<[Note]>) -> Rc<ListedTable> {
-        let members = recording::with_partitions(table.oid).into_iter();
+        let members = audited_tables::with_partitions(table.oid).into_iter();
         let family: Vec<_> = members
             .filter_map(Table::of)
             .map(|one| TableAlias::present(&one))
@@ -120,7 +120,7 @@ impl LogScope {
     fn new(target: Oid) -> LogScope {
         let log = Log::look_up(target)
             .ok()
-            .or_else(|| recording::current_log(target).map(Log::open));
+            .or_else(|| audited_tables::current_log(target).map(Log::open));
         let log = log.unwrap_or_else(|| error::raise(errors::not_recorded(&table_name(target))));
         let is_whole_log = log.table == target;
         let last_note = note::last(&log);
@@ -141,7 +141,11 @@ impl LogScope {
         if is_whole_log {
             mappings.extend(notes::former_mappings(&notes));
         } else if let Some(recording) = &tables[0].recording {
-            recording::require_own_entries(&log, recording, &recording::with_partitions(target));
+            audited_tables::require_own_entries(
+                &log,
+                recording,
+                &audited_tables::with_partitions(target),
+            );
         }
         mappings.dedup();
 
@@ -165,7 +169,7 @@ impl LogScope {
 /// Returns the existing tables that are or were audited in a log. Partitions of an audited table
 /// are omitted, because their entries count as that table's.
 fn all_tables(log: &Log, notes: &Rc<[Note]>) -> Vec<Rc<ListedTable>> {
-    let mut recorded = recording::tables_of(log.table);
+    let mut recorded = audited_tables::tables_of(log.table);
     recorded.sort_by_key(|(oid, _)| oid.to_u32());
     let oids = HashSet::<Oid>::from_iter(recorded.iter().map(|(oid, _)| *oid));
 

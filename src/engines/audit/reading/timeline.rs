@@ -185,7 +185,7 @@ impl Timeline {
         if moment.is_none()
             && let Some(column) = self.columns.reused_name()
         {
-            error::raise(error::undo::undated(&log.name(), column));
+            error::raise(error::audit::undated(&log.name(), column));
         }
         moment.unwrap_or(i64::MIN)
     }

@@ -6,10 +6,11 @@
 //! entry is written can later be removed without breaking the log's hash chain.
 
 use super::entry_sql::{EntrySql, InsertVariant, ROWS, arguments};
-use super::mapping;
 use super::person_columns::PersonColumns;
 use super::row_inputs::RowInputs;
 use crate::attachment::argument;
+use crate::engines::audit::log::audited_tables;
+use crate::engines::audit::log::insert_columns;
 use crate::engines::audit::log::note::{NoteEvent, TableIdentity};
 use crate::engines::audit::log::personal::{ErasableColumns, ValueFormat};
 use crate::engines::audit::log::sealing::append::DirectEntry;
@@ -254,7 +255,7 @@ impl Recorder {
             ));
         }
 
-        let log = super::log_of(table, &recording)
+        let log = audited_tables::log_of(table, &recording)
             .unwrap_or_else(|| error::raise(error::audit::not_a_log(&recording.log)));
         let log = Log::open(log);
         key_sequence::advance_unused(&log);
@@ -334,7 +335,7 @@ fn erasable(recording: &Recording, people: &PersonColumns, log: &Log) -> Erasabl
         return erasable;
     }
 
-    for field in mapping::fields(log) {
+    for field in insert_columns::fields(log) {
         let Some(source) = recording.mapping.get(&field.name) else {
             continue;
         };

@@ -13,10 +13,12 @@
 //! A very large statement writes bulk entries instead, each with arrays of many rows' images.
 
 use super::images::{self, ImageColumn};
-use super::mapping::{self, InsertColumn};
 use crate::engines::audit::log::Log;
+use crate::engines::audit::log::insert_columns;
+use crate::engines::audit::log::insert_columns::InsertColumn;
 use crate::engines::audit::log::note::TableIdentity;
 use crate::engines::audit::operation::Operation;
+use crate::engines::audit::reading::key::{HASH_LENGTH, hashed_if};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::pg::catalog::{lookup, quote_ident, quote_literal};
@@ -31,9 +33,6 @@ use std::ffi::CStr;
 /// The longest key, in bytes, that is stored unchanged in an indexed text column of the log. A
 /// longer one is stored as its hash, because it might not fit into a B-tree beside the table name.
 const LONG_KEY: usize = 2_500;
-/// The length of a hashed key: `sha256:` and 64 hex digits. A `varchar(n)` log column of at least
-/// this length stores the hash of a key that it would otherwise truncate.
-pub const HASH_LENGTH: i32 = 71;
 /// The column of a log that lists the keys in a bulk entry, so that an index finds the entry.
 pub const BULK_IDS: &str = "bulk_record_ids";
 const NULL: &str = "NULL";
@@ -126,7 +125,7 @@ impl EntrySql {
             }
             Some((field, source))
         };
-        let fields = mapping::fields(log);
+        let fields = insert_columns::fields(log);
         let is_bulk_ids = |field: &&InsertColumn| {
             field.name == BULK_IDS
                 && field.base_type == pg_sys::TEXTARRAYOID
@@ -428,15 +427,6 @@ impl EntrySql {
             values.collect::<Vec<_>>().join(", ")
         )
     }
-}
-
-/// Returns SQL for a row's key as text, or for `sha256:<hex digits>` if the SQL condition `is_long`
-/// finds the key too long for the log's column or index.
-pub fn hashed_if(is_long: &str, key: &str) -> String {
-    format!(
-        "CASE WHEN {is_long}
-              THEN 'sha256:' || encode(sha256(convert_to(({key})::text, 'UTF8')), 'hex') ELSE ({key})::text END"
-    )
 }
 
 fn alias(side: RowSide) -> &'static str {

@@ -11,6 +11,7 @@ use crate::attachment::problem::{ProblemCollector, are_comparable};
 use crate::attachment::secrets::{self, NameLists};
 use crate::attachment::table::Table;
 use crate::attachment::trigger::TriggerDefinition;
+use crate::engines::audit::log::insert_columns;
 use crate::engines::audit::log::note::GapCause;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
@@ -83,7 +84,7 @@ impl FeatureSpec for Recording {
         check.expect_trigger(&log, "audit_append");
         check.expect_stored_columns(|name, _| self.copies(name));
 
-        for field in mapping::fields_of(log.oid, &[]) {
+        for field in insert_columns::fields_of(log.oid, &[]) {
             let misfit = |source| {
                 mapping::misfit(&field, source, mapping::fit_without_table(&field, source))
             };

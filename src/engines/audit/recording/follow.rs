@@ -12,6 +12,7 @@ use crate::attachment::partitions::is_empty;
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::Log;
+use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::note::{GapCause, NoteEvent, TableIdentity};
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::spec::Recording;
@@ -180,7 +181,7 @@ fn write_name_notes(
     now: &TableDescription,
 ) {
     let used_log = || {
-        let log = Log::look_up(super::log_of(relation, found)?).ok()?;
+        let log = Log::look_up(audited_tables::log_of(relation, found)?).ok()?;
         log.has_entries().then_some(log)
     };
     let table = Snapshot::Latest.run(|| TableIdentity::of(relation));
@@ -232,7 +233,7 @@ fn write_name_notes(
             // empty hash chains. Without the note, history and erasure would not find those entries
             // under the table's previous name.
             _ => {
-                if let Some(Ok(log)) = super::log_of(relation, found).map(Log::look_up)
+                if let Some(Ok(log)) = audited_tables::log_of(relation, found).map(Log::look_up)
                     && (log.has_entries() || seal::is_in_use(&log))
                     && gap::may_write_note(&log, catalog::owner(relation), &before.identity, found)
                 {
@@ -264,7 +265,7 @@ pub fn types(table: &PgRelation) -> Vec<Oid> {
 /// table's key is now a uuid and the log's `record_id` is a bigint.
 pub fn require_casts(table: &PgRelation) {
     if let Some(found) = store::read::<Recording>(table.oid())
-        && let Some(Ok(log)) = super::log_of(table, &found).map(Log::look_up)
+        && let Some(Ok(log)) = audited_tables::log_of(table, &found).map(Log::look_up)
         && let Err(reason) = setup::plan_inserts(table, &log, &found)
     {
         error::raise(error::audit::unfit_type(
@@ -280,7 +281,7 @@ fn require_room_for_strings(table: &PgRelation, former_types: &[Oid]) {
     let Some(found) = store::read::<Recording>(table.oid()) else {
         return;
     };
-    let Some(Ok(log)) = super::log_of(table, &found).map(Log::look_up) else {
+    let Some(Ok(log)) = audited_tables::log_of(table, &found).map(Log::look_up) else {
         return;
     };
 

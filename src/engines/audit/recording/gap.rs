@@ -6,6 +6,7 @@
 
 use crate::attachment::table::Table;
 use crate::engines::audit::log::Log;
+use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::note::{self, GapCause, NoteEvent, TableIdentity};
 use crate::engines::audit::log::sealing::{seal, unsealed};
 use crate::engines::audit::reading::names::{self, TableAlias};
@@ -149,7 +150,7 @@ fn has_note(log: &Log, name: &TableIdentity) -> bool {
 /// audited table fills with its table or schema name. Otherwise, a hand-written trigger on
 /// `mine.orders` could omit the schema column, and match the entries of `public.orders`.
 fn has_entry(log: &Log, name: &TableIdentity, recording: &Recording) -> bool {
-    let others = super::tables_of(log.table);
+    let others = audited_tables::tables_of(log.table);
     let recordings = others.iter().map(|(_, other)| other).chain([recording]);
     let fields = recordings
         .flat_map(|one| &one.mapping)

@@ -67,3 +67,12 @@ impl GeometryType {
         }
     }
 }
+
+/// Returns SQL that converts a PostGIS geometry to GeoJSON, as releases up to 0.5.0 logged it. The
+/// SQL yields NULL for a geometry that GeoJSON cannot represent.
+pub fn geojson(geometry: &GeometryType, value: &str) -> String {
+    format!(
+        "CASE WHEN NOT {} THEN to_jsonb({value}) END",
+        geometry.lacks_geojson(value)
+    )
+}

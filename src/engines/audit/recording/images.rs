@@ -4,9 +4,8 @@
 //! An image equals `to_jsonb(r)`, except that a large value is replaced by its hash, and that a
 //! `json` or PostGIS value which `to_jsonb` would reject or distort is stored as a string.
 
-use super::geometry::GeometryType;
-use super::mapping;
-use crate::engines::audit::compat;
+use super::geometry::{self, GeometryType};
+use crate::engines::audit::log::insert_columns;
 use crate::engines::audit::spec::Recording;
 use crate::pg::catalog::types::{self, PgType};
 use crate::pg::catalog::{self, Column, quote_ident, quote_literal};
@@ -63,7 +62,7 @@ impl ImageColumn {
             json_type: types::contains(column.type_oid, pg_sys::JSONOID)
                 .then(|| types::bare_name(column.type_oid)),
             geometry: GeometryType::of(catalog::base_type(column.type_oid)),
-            greatest_number: mapping::greatest_number(catalog::base_type(column.type_oid)),
+            greatest_number: insert_columns::greatest_number(catalog::base_type(column.type_oid)),
             name: column.name,
             quoted,
             is_variable,
@@ -110,7 +109,7 @@ impl ImageColumn {
     /// Returns SQL for a geometry as releases up to 0.5.0 logged it: as GeoJSON, even if that loses
     /// digits. Returns `None` for a column of another type.
     pub fn geojson(&self) -> Option<String> {
-        Some(compat::geojson(
+        Some(geometry::geojson(
             self.geometry.as_ref()?,
             &format!("r.{}", self.quoted),
         ))

@@ -13,6 +13,7 @@ use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
 use crate::attachment::{partitions, store};
 use crate::engines::audit::log::Log;
+use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::reading::layout::EntryLayout;
 use crate::engines::audit::spec::{Recording, key_columns};
 use crate::error::{self, audit as errors};
@@ -72,7 +73,7 @@ pub fn warn_of_new_history(table: &PgRelation, former: &[(i16, String)], now: &[
 /// Rejects a new primary key on a table with erasable entries if the log cannot store that key, or
 /// lacks the timestamps to distinguish entries under the old key from those under the new one.
 pub fn require_erasable(table: &PgRelation, recording: &Recording) {
-    let Some(Ok(log)) = super::log_of(table, recording).map(Log::look_up) else {
+    let Some(Ok(log)) = audited_tables::log_of(table, recording).map(Log::look_up) else {
         return;
     };
     if !key_columns(table.oid()).is_empty() {

@@ -13,6 +13,7 @@ use crate::attachment::fix::Fix;
 use crate::attachment::literal::text_array;
 use crate::attachment::table::Table;
 use crate::attachment::{module_script, partitions, store, trigger};
+use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::column_name::counterpart;
 use crate::engines::audit::log::note::{self, Note, NoteEvent};
 use crate::engines::audit::log::sealing::lane;
@@ -59,7 +60,7 @@ pub fn may_be_logged(table: &Table, recording: &Recording, column: Option<&str>)
 fn search(layout: &EntryLayout, table: &Table, column: Option<&str>) -> bool {
     let log = &layout.log;
     let notes = notes::of(log);
-    let family = super::with_partitions(table.oid).into_iter();
+    let family = audited_tables::with_partitions(table.oid).into_iter();
     let family = family.filter_map(|one| Some(TableAlias::present(&Table::of(one)?)));
     let aliases = names::aliases(&notes, family.collect());
     let tables: Vec<_> = aliases
@@ -133,7 +134,11 @@ fn logged_names(notes: &[Note], table: &Table, column: &str) -> (Vec<String>, Op
 
 /// Returns the notes of a table's log, or an empty list if the log is missing or damaged.
 fn notes_of(table: &Table) -> Rc<[Note]> {
-    let read = || Some(notes::of(&Log::open(super::current_log(table.oid)?)));
+    let read = || {
+        Some(notes::of(&Log::open(audited_tables::current_log(
+            table.oid,
+        )?)))
+    };
     attempt_unless_locked(|| Snapshot::Latest.run(read))
         .ok()
         .flatten()

@@ -11,8 +11,9 @@
 //!
 //! **Migrations.** [`follow`] compares the table's [`description`] and [`key`] before and after
 //! DDL. [`gap`] records what the entries do not show in a note, which is metadata in the log.
+//! [`follow_log`] handles DDL on the log itself, which must keep the triggers working.
 //!
-//! This file finds the log of a table, and the audited tables of a log.
+//! This file lists the caller's recordings, and checks or recreates their triggers.
 
 pub mod bounds;
 pub mod capture;
@@ -21,6 +22,7 @@ pub mod entry_sql;
 pub mod exclusions;
 mod feature;
 pub mod follow;
+pub mod follow_log;
 pub mod gap;
 pub mod geometry;
 pub mod images;
@@ -34,15 +36,11 @@ pub mod secrets;
 pub mod setup;
 pub mod unfit_json;
 
-use super::log::Log;
-use super::source::Source;
+use super::log::audited_tables::with_partitions;
 use super::spec::Recording;
 use crate::attachment::feature::FeatureSpec;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, store, trigger};
-use crate::error;
-use crate::pg::catalog;
-use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 
 pub struct OwnRecording {
@@ -63,55 +61,6 @@ pub fn of_caller() -> Vec<OwnRecording> {
     all.filter(|one| one.table.is_owned_by_caller()).collect()
 }
 
-/// Looks up the recording's log by its stored name, without checking that the table found is still
-/// an audit log.
-pub fn log_of(table: &PgRelation, recording: &Recording) -> Option<Oid> {
-    let schema = recording.schema.as_deref().unwrap_or(table.namespace());
-    catalog::find(schema, &recording.log)
-}
-
-/// Returns the log that a table's triggers write to, or `None` if it is unaudited or the log was
-/// dropped.
-pub fn current_log(table: Oid) -> Option<Oid> {
-    log_of(&catalog::open(table), &store::read(table)?)
-}
-
-/// Returns the tables and partitions whose triggers write to `log`. Locks none of them.
-pub fn tables_of(log: Oid) -> Vec<(Oid, Recording)> {
-    let engine = Recording::engine();
-    let triggers = trigger::on(&trigger::tables_calling(engine.functions));
-    let recorded = store::group(&[engine], triggers)
-        .0
-        .into_iter()
-        .filter_map(|found| {
-            let recording = found.typed::<Recording>()?;
-            let named = found
-                .table
-                .name_in_schema(&recording.schema, &recording.log)
-                .find()?;
-            (named == log).then(|| (found.table.oid, recording.clone()))
-        });
-    recorded.collect()
-}
-
-/// Raises 22023 if the recording does not log the table's name, although a table outside `family`
-/// (the table and its partitions) uses the same log. Their entries could not be told apart.
-pub fn require_own_entries(log: &Log, recording: &Recording, family: &[Oid]) {
-    let is_shared = || {
-        tables_of(log.table)
-            .iter()
-            .any(|(other, _)| !family.contains(other))
-    };
-    if recording.column_of(&[Source::Table]).is_none() && is_shared() {
-        let what = "to which of its tables an entry belongs";
-        error::raise(error::audit::no_history(
-            &log.name(),
-            what,
-            "table_name text",
-        ));
-    }
-}
-
 /// Recreates the audit triggers of one table or partition, with `recording` as their argument.
 pub fn rewrite(table: Oid, recording: &Recording) {
     let name = Table::existing(table).name;
@@ -130,10 +79,4 @@ pub fn is_on(table: Oid) -> bool {
     let mut triggers = trigger::on(&tables);
     triggers.retain(|one| one.is_enabled && needed.iter().any(|wanted| wanted.name == one.name));
     triggers.len() >= tables.len() * needed.len()
-}
-
-/// Returns the table and its partitions. Foreign partitions are omitted, because they cannot have
-/// triggers with transition tables.
-pub fn with_partitions(table: Oid) -> Vec<Oid> {
-    [vec![table], catalog::lookup::partitions(table)].concat()
 }

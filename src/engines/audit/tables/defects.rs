@@ -7,8 +7,9 @@ use crate::attachment::fix::{Fix, select};
 use crate::attachment::literal::text_array;
 use crate::attachment::store::Attachment;
 use crate::attachment::table::Table;
+use crate::engines::audit::log::insert_columns;
 use crate::engines::audit::log::{Log, OpenLog};
-use crate::engines::audit::recording::{self, mapping};
+use crate::engines::audit::recording::{self};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
 use crate::pg::catalog::{self, lookup, quote_literal};
@@ -60,7 +61,7 @@ pub fn unfilled_columns(table: &Table, recording: &Recording, exclude: &[String]
     let Some(log) = open_log(table, recording) else {
         return Mapping::new();
     };
-    let mut unfilled = mapping::by_column_names(&catalog::open(table.oid), &log, exclude);
+    let mut unfilled = insert_columns::by_column_names(&catalog::open(table.oid), &log, exclude);
     unfilled.retain(|column, source| {
         matches!(source, Source::Row(_))
             && !recording.mapping.contains_key(column)
@@ -78,7 +79,7 @@ pub fn repaired_mapping(
 ) -> Option<Mapping> {
     if has_lost_log(table, recording) {
         let log = open_log(table, recording)?;
-        return Some(mapping::by_column_names(
+        return Some(insert_columns::by_column_names(
             &catalog::open(table.oid),
             &log,
             exclude,

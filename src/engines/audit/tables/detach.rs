@@ -9,12 +9,13 @@
 use super::stopped;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::store;
+use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::note::NoteEvent;
 use crate::engines::audit::log::removal::postponed;
 use crate::engines::audit::log::sealing::{seal, seal_shape};
 use crate::engines::audit::log::setup::{auditor, create, protection};
 use crate::engines::audit::log::{Log, statements, table_name};
-use crate::engines::audit::recording::{self, gap, setup};
+use crate::engines::audit::recording::{gap, setup};
 use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog::{self, side_table};
@@ -50,7 +51,10 @@ pub fn drop_log(table: Oid) {
         .acquire();
 
     let log = Log::open(table);
-    if let Some((recorded, _)) = Snapshot::Latest.run(|| recording::tables_of(table)).first() {
+    if let Some((recorded, _)) = Snapshot::Latest
+        .run(|| audited_tables::tables_of(table))
+        .first()
+    {
         error::raise(error::audit::still_recording(
             &log.name(),
             &table_name(*recorded),

@@ -4,6 +4,7 @@
 use crate::attachment::feature::FeatureSpec;
 use crate::attachment::table::Table;
 use crate::attachment::{side_tables, store};
+use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::options::{
     COMPACT_SEALS, ON_HOLD, OPTIONS, refusal_of_compact_seals,
 };
@@ -108,7 +109,7 @@ pub fn create(tables: &[&Table]) -> Option<Oid> {
 
     // If a dump omitted a log of this name, the triggers of its tables now write to the new one.
     // Record that start, or `audit_table_at` would assume that the rows never changed before it.
-    for (table, _) in recording::tables_of(log) {
+    for (table, _) in audited_tables::tables_of(log) {
         if recording::is_on(table)
             && !lookup::is_partition(table)
             && Table::of(table).is_some_and(|table| table.is_owned_by_caller())

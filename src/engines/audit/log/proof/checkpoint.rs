@@ -14,9 +14,9 @@
 use super::fault::{Fault, FaultKind};
 use super::pruned_ranges::{self, PrunedRange, PruningHistory};
 use super::scope::{ProofScope, Range};
-use crate::engines::audit::compat;
 use crate::engines::audit::log::hash::START;
 use crate::engines::audit::log::note::{self, Note, NoteEvent, Terms};
+use crate::engines::audit::log::shape::LogShape;
 use crate::engines::audit::log::{Log, find, table_name};
 use crate::error;
 use crate::pg::query::Snapshot;
@@ -104,7 +104,7 @@ impl Checkpoint {
             && lines
                 .iter()
                 .any(|line| line.size > 0 && chain.is_none_or(|chain| chain == line.chain))
-            && compat::may_have_unsealed_name(table)
+            && may_have_unsealed_name(table)
         {
             own.push(name.to_string());
         }
@@ -295,4 +295,11 @@ fn current_lines(log: &Log) -> Vec<CheckpointLine> {
         terms: terms.clone(),
     };
     ends.into_iter().map(line).collect()
+}
+
+/// Checks whether the log's oldest entries were written by release 0.2.0. That release did not
+/// record renames, so a checkpoint may refer to the log by an unknown former name.
+fn may_have_unsealed_name(log: Oid) -> bool {
+    let _snapshot = Snapshot::Active.enter();
+    attempt_unless_locked(|| LogShape::of(&Log::open(log)).has_untyped_entries).unwrap_or_default()
 }

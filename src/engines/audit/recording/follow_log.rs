@@ -7,16 +7,18 @@
 //! - recording: the triggers that write an audited table's changes to a log
 //! - fill: the value that existing entries got when a column was added to the log
 
-use super::create;
+use crate::engines::audit::log::audited_tables;
+use crate::engines::audit::log::insert_columns;
 use crate::engines::audit::log::note::{Fill, NoteEvent};
 use crate::engines::audit::log::personal::PersonalColumn;
 use crate::engines::audit::log::proof::entries;
 use crate::engines::audit::log::proof::scope::ProofScope;
 use crate::engines::audit::log::sealing::{seal, seal_shape};
+use crate::engines::audit::log::setup::create;
 use crate::engines::audit::log::shape::constant_defaults;
 use crate::engines::audit::log::{KeyType, Log};
 use crate::engines::audit::recording::follow::{require_casts, types};
-use crate::engines::audit::recording::{self, mapping};
+use crate::engines::audit::recording::{self};
 use crate::engines::audit::source::Source;
 use crate::error;
 use crate::pg::catalog::defaults;
@@ -87,15 +89,15 @@ pub fn after(table: Oid) {
     };
     follow_log(&log, &before.log);
     if recording::follow::is_retyped(&before.types, &types(&catalog::open(table))) {
-        for (recorded, _) in recording::tables_of(table) {
+        for (recorded, _) in audited_tables::tables_of(table) {
             require_casts(&catalog::open(recorded));
         }
     }
 }
 
 fn describe(log: &Log) -> LogDescription {
-    let fields = mapping::fields(log);
-    let names = |wanted: fn(&&mapping::InsertColumn) -> bool| {
+    let fields = insert_columns::fields(log);
+    let names = |wanted: fn(&&insert_columns::InsertColumn) -> bool| {
         fields
             .iter()
             .filter(wanted)
@@ -106,7 +108,7 @@ fn describe(log: &Log) -> LogDescription {
     let mut defaults = log.owner_switch().run(|| constant_defaults(log));
     for field in &fields {
         if let Some(call) =
-            mapping::default_of(log.table, field).filter(|text| field.evaluates(text))
+            insert_columns::default_of(log.table, field).filter(|text| field.evaluates(text))
         {
             defaults.insert(field.name.clone(), catalog::quote_literal(&call));
         }
@@ -181,7 +183,7 @@ fn follow_log(log: &Log, before: &LogDescription) {
         .difference(&now.storage)
         .any(|fact| matches!(fact, StorageFact::Nested(types::NestedFact::Label(_))))
     {
-        for (recorded, _) in recording::tables_of(log.table) {
+        for (recorded, _) in audited_tables::tables_of(log.table) {
             require_casts(&catalog::open(recorded));
         }
     }
@@ -274,7 +276,7 @@ fn fill(log: &Log, index: usize, is_rewritten: bool) -> Option<Fill> {
 /// Makes the recordings write the previous `default` to a NOT NULL log column that has lost it, so
 /// that writes to audited tables keep working. Raises an error if a recording has no value for it.
 fn keep_recordings_working(log: &Log, column: &str, default: Option<&String>) {
-    for (table, mut found) in Snapshot::Latest.run(|| recording::tables_of(log.table)) {
+    for (table, mut found) in Snapshot::Latest.run(|| audited_tables::tables_of(log.table)) {
         if found.mapping.contains_key(column) {
             continue;
         }

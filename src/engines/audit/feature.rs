@@ -1,10 +1,11 @@
 //! Describes an audit log's triggers and requirements to the code that all features share. A log's
 //! side tables, `<log>_seal` and `<log>_head`, store its hash chains.
 
-use super::find::PROTECT;
-use super::options::OPTIONS;
-use super::setup::follow;
-use super::setup::protection::CHANGES;
+use super::log::find::PROTECT;
+use super::log::options::{self, OPTIONS};
+use super::log::sealing::seal;
+use super::log::setup::protection::CHANGES;
+use super::recording::follow_log;
 use crate::attachment::feature::{Engine, FeatureHooks, FeatureSpec, RelationPattern};
 use crate::attachment::literal::text_array;
 use crate::attachment::names::NameResolver;
@@ -18,7 +19,7 @@ impl FeatureSpec for AuditLog {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine {
             options: &OPTIONS,
-            options_in_data: super::options::sealed,
+            options_in_data: options::sealed,
             creates: &[
                 RelationPattern("", &["table_schema", "old_record_id", "old_data"]),
                 RelationPattern("", &["chain", "sequence", "entry", "digest", "hash"]),
@@ -105,11 +106,11 @@ impl FeatureHooks for AuditLog {
     }
 
     fn before_ddl(&self, table: &Table) {
-        follow::before(table.oid);
+        follow_log::before(table.oid);
     }
 
     fn after_ddl(&self, table: &Table) {
-        follow::after(table.oid);
-        super::sealing::seal::follow_side_tables(table.oid);
+        follow_log::after(table.oid);
+        seal::follow_side_tables(table.oid);
     }
 }

@@ -1,0 +1,67 @@
+//! Finds the log of an audited table, and the audited tables of a log. A [`Recording`] is the
+//! argument of a table's audit triggers.
+
+use super::Log;
+use crate::attachment::feature::FeatureSpec;
+use crate::attachment::{store, trigger};
+use crate::engines::audit::source::Source;
+use crate::engines::audit::spec::Recording;
+use crate::error;
+use crate::pg::catalog;
+use pgrx::PgRelation;
+use pgrx::pg_sys::Oid;
+
+/// Looks up the recording's log by its stored name, without checking that the table found is still
+/// an audit log.
+pub fn log_of(table: &PgRelation, recording: &Recording) -> Option<Oid> {
+    let schema = recording.schema.as_deref().unwrap_or(table.namespace());
+    catalog::find(schema, &recording.log)
+}
+
+/// Returns the log that a table's triggers write to, or `None` if it is unaudited or the log was
+/// dropped.
+pub fn current_log(table: Oid) -> Option<Oid> {
+    log_of(&catalog::open(table), &store::read(table)?)
+}
+
+/// Returns the tables and partitions whose triggers write to `log`. Locks none of them.
+pub fn tables_of(log: Oid) -> Vec<(Oid, Recording)> {
+    let engine = Recording::engine();
+    let triggers = trigger::on(&trigger::tables_calling(engine.functions));
+    let recorded = store::group(&[engine], triggers)
+        .0
+        .into_iter()
+        .filter_map(|found| {
+            let recording = found.typed::<Recording>()?;
+            let named = found
+                .table
+                .name_in_schema(&recording.schema, &recording.log)
+                .find()?;
+            (named == log).then(|| (found.table.oid, recording.clone()))
+        });
+    recorded.collect()
+}
+
+/// Raises 22023 if the recording does not log the table's name, although a table outside `family`
+/// (the table and its partitions) uses the same log. Their entries could not be told apart.
+pub fn require_own_entries(log: &Log, recording: &Recording, family: &[Oid]) {
+    let is_shared = || {
+        tables_of(log.table)
+            .iter()
+            .any(|(other, _)| !family.contains(other))
+    };
+    if recording.column_of(&[Source::Table]).is_none() && is_shared() {
+        let what = "to which of its tables an entry belongs";
+        error::raise(error::audit::no_history(
+            &log.name(),
+            what,
+            "table_name text",
+        ));
+    }
+}
+
+/// Returns the table and its partitions. Foreign partitions are omitted, because they cannot have
+/// triggers with transition tables.
+pub fn with_partitions(table: Oid) -> Vec<Oid> {
+    [vec![table], catalog::lookup::partitions(table)].concat()
+}
