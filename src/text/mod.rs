@@ -5,6 +5,7 @@
 //! - [`terms`], [`query`] and [`excerpt`] prepare documents, queries and results for search.
 //! - [`redact`] removes a person's identifiers from a text.
 //! - [`secret`] guesses from a column's name whether it stores a password or token.
+//! - [`table_name`] recognizes a table in the name of its model.
 //! - [`json`] parses users' documents, [`template`] fills placeholders in SQL, and [`sql_layout`]
 //!   wraps it for a terminal.
 
@@ -18,6 +19,7 @@ pub mod query;
 pub mod redact;
 pub mod secret;
 pub mod sql_layout;
+pub mod table_name;
 pub mod template;
 pub mod terms;
 pub mod words;

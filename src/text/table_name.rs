@@ -1,0 +1,80 @@
+//! Recognizes a table in the way that applications write its name: as a model in the type column of
+//! a polymorphic association, such as `BlogPost`, or in the singular, as in `blog_post_id`.
+
+/// English nouns whose plural no ending explains, as (singular, plural).
+const IRREGULAR: [(&str, &str); 6] = [
+    ("person", "people"),
+    ("child", "children"),
+    ("man", "men"),
+    ("medium", "media"),
+    ("datum", "data"),
+    ("quiz", "quizzes"),
+];
+
+/// The endings of regular English nouns, as (singular, plural).
+const ENDINGS: [(&str, &str); 10] = [
+    ("", "s"),
+    ("y", "ies"),
+    ("s", "ses"),
+    ("x", "xes"),
+    ("z", "zes"),
+    ("o", "oes"),
+    ("ch", "ches"),
+    ("sh", "shes"),
+    ("sis", "ses"),
+    ("f", "ves"),
+];
+
+/// Checks whether `value` is the name of `table` in any case, in the singular or the plural, and
+/// with any separators. `ShopOrder`, `SHOP_ORDER` and `Shop::Order` all spell `shop_orders`.
+pub fn spells_table(value: &str, table: &str) -> bool {
+    let value = letters_of(value);
+    let table = letters_of(table);
+    !value.is_empty()
+        && (value == table || is_plural_of(&table, &value) || is_plural_of(&value, &table))
+}
+
+fn letters_of(name: &str) -> String {
+    let letters = name.chars().filter(|letter| letter.is_alphanumeric());
+    letters.flat_map(char::to_lowercase).collect()
+}
+
+fn is_plural_of(plural: &str, singular: &str) -> bool {
+    IRREGULAR.iter().chain(&ENDINGS).any(|(one, many)| {
+        let stem = singular.strip_suffix(one);
+        stem.is_some() && stem == plural.strip_suffix(many)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::spells_table;
+
+    #[test]
+    fn a_table_is_spelled_in_any_case_and_number() {
+        for (value, table) in [
+            ("User", "users"),
+            ("USERS", "users"),
+            ("users", "User"),
+            ("Shop::Order", "shop_orders"),
+            ("Category", "categories"),
+            ("Rookie", "rookies"),
+            ("Status", "statuses"),
+            ("SalesPerson", "sales_people"),
+        ] {
+            assert!(spells_table(value, table), "{value} spells {table}");
+        }
+    }
+
+    #[test]
+    fn a_name_with_another_word_spells_no_table() {
+        for (value, table) in [
+            ("AdminUser", "users"),
+            ("User", "admin_users"),
+            ("Not", "notes"),
+            ("", "s"),
+        ] {
+            assert!(!spells_table(value, table), "{value} and {table} differ");
+        }
+    }
+}
