@@ -72,11 +72,12 @@ mod triggers;
 pub use history::{audited_row::AuditedRow, order::has_pseudonym, reader::HistoryReader};
 pub use history::{spelling, version};
 pub use log::audited_tables::{current_log, tables_of};
+pub use log::notes;
 pub use log::removal::{postponed, waiting};
 pub use log::{ENTRY_SETTINGS, KeyType, Log, OpenLog, TEXT_SETTINGS, table_name};
 pub use log::{note::is_on_hold, setup::create::erases_accounts};
 pub use operation::Operation;
-pub use reading::{entry, image, key, layout, notes, scope};
+pub use reading::{entry, image, key, layout, scope};
 pub use recording::{images, is_on as is_recorded, mapping::is_string};
 pub use source::Source;
 

@@ -1,9 +1,9 @@
 //! Finds the current name of a column whose name was stored earlier, for example in an audit log's
 //! option `accepted`. The log's notes (its metadata) record renames of tables and columns.
 
+use super::notes;
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::note::{NoteEvent, TableIdentity};
-use crate::engines::audit::reading::notes;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;

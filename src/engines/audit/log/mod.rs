@@ -20,6 +20,7 @@ pub mod find;
 pub mod hash;
 pub mod insert_columns;
 pub mod note;
+pub mod notes;
 pub mod options;
 pub mod owner_indexes;
 pub mod personal;

@@ -6,7 +6,7 @@
 //! converts primary keys and actors to the text that entries store.
 //!
 //! Entries use the table and column names of their time. Migrations are recorded in the log as
-//! metadata, which [`notes`] caches. From these notes, each table in a log's [`scope`] gets a
+//! metadata, which `log/notes.rs` caches. From these notes, each table in a log's [`scope`] gets a
 //! [`timeline`], with its previous [`names`] and [`columns`].
 
 pub mod columns;
@@ -15,6 +15,5 @@ pub mod image;
 pub mod key;
 pub mod layout;
 pub mod names;
-pub mod notes;
 pub mod scope;
 pub mod timeline;

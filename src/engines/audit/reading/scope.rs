@@ -6,12 +6,12 @@
 use super::entry::EntryOrigin;
 use super::layout::EntryLayout;
 use super::names::{self, TableAlias};
-use super::notes;
 use super::timeline::Timeline;
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::note::{self, Note};
+use crate::engines::audit::log::notes;
 use crate::engines::audit::log::{Log, table_name};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
