@@ -37,7 +37,7 @@ Arguments:
 Returns: For each changed row and transaction, a line for each reason why something stays, and a line for what is written. What
 stays comes first. `action` is `restore`, `remove` or `update`, and `columns` lists the columns that the line is about.
 `outcome` is `reverted`, `partly reverted`, `already reverted`, `changed since`, `deleted since`, `value taken`,
-`still referenced`, `parent missing`, `check violated`, `erased`, `consent`, `person`, `not audited`, `stays with parent` or
+`still referenced`, `parent missing`, `check violated`, `erased`, `erasure waiting`, `consent`, `person`, `not audited`, `stays with parent` or
 `stays with transaction`. Later releases may add values. `later_entry`, `later_actor` and `later_context` describe the last
 entry that is responsible, as far as the caller may select it from the log. `confirm_with` is `partial` if the line's change
 stays, a count such as `11 consents` or `1 consent` if it restores a consent, or `tree public.pages` if that tree breaks.
@@ -130,7 +130,7 @@ Arguments:
   writes get the context `undo of context <context>`, unless the session has set one.
 - keep_later: Columns as `table.column`, without quotes. If one of them has changed since in a row, or its former value references
   a deleted row, none of them is updated in that row. In a restored row, a nullable foreign key to a deleted row becomes NULL,
-  unless it has ON DELETE CASCADE, a legal hold defers erasures, or an erasure that `erase_after` delays may need it.
+  unless it has ON DELETE CASCADE, a legal hold defers erasures, or an erasure is overdue.
   A row that was edited since is never deleted.
   An item that is no column can be a table's name. Its rows that were updated or inserted, and whose later DELETE is in the log,
   then stay deleted, also for the older transactions of the context. This keeps no column of any other row.
@@ -219,7 +219,7 @@ Errors:
 - 23502: A deleted row has no value for a NOT NULL column. Any other constraint raises its usual error.
 - 42501: The caller lacks a privilege, or row-level security hides the row or one of its entries.
 - 42703: `overrides` specifies an unknown column.
-- 55000: The version was erased, precedes unaudited changes, or lacks a required value. A trigger changed a written value. The
+- 55000: The version was erased, belongs to another row of a person whose erasure is waiting, precedes unaudited changes, or lacks a required value. A trigger changed a written value. The
   call would restore a consent to group statistics, or a yes in a mutual choice. The table belongs to a module.
   The write would break a tree, and `overrides` has neither `lft` nor `path`.
 

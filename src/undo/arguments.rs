@@ -7,6 +7,7 @@
 //! one name in several schemas, the name means the table in the target's schema, and `schema.table`
 //! means any other.
 
+use super::reading::waiting_entries::WaitingEntries;
 use super::reading::entries;
 use crate::attachment::table::Table;
 use crate::engines::audit::entry::EntryOrigin;
@@ -61,6 +62,8 @@ pub struct UndoRequest<'a> {
 /// The arguments `keep_later` and `skip`, resolved to schema-qualified tables.
 pub struct UndoArguments {
     pub log: Oid,
+    /// The entries of deleted people that count as erased for this request.
+    pub waiting: WaitingEntries,
     pub mode: UndoMode,
     pub keep_later: Vec<(RelationName, String)>,
     /// The tables that `keep_later` specifies without a column. Rows that were deleted from them
@@ -90,6 +93,7 @@ impl UndoArguments {
         } = *request;
         let mut arguments = UndoArguments {
             log: layout.log.table,
+            waiting: WaitingEntries::read(layout, entry_ids),
             mode: request.mode,
             keep_later: Vec::new(),
             keep_deleted: Vec::new(),

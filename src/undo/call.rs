@@ -47,21 +47,28 @@ pub struct UndoResult {
 pub fn undo(request: &UndoRequest) -> UndoResult {
     let selected = SelectedTransactions::of(request);
     let mut staying = StayingRows::default();
+    let waiting = &selected.arguments.waiting;
     if let Some(overview) = &selected.overview {
         staying.family = overview.family.clone();
-    } else if request.keep_later.is_empty() {
+    } else if request.keep_later.is_empty() && !waiting.has_returning_people() {
         return selected.undo(&mut UndoWriter::default(), &mut staying);
     }
 
-    // An attempt can find out too late that a row must stay, as `staying.rs` explains. Its writes,
-    // its warnings and any error are then discarded.
+    // An attempt can find out too late that a row must stay, as `staying.rs` explains, or that
+    // it does not restore a deleted person whose entries it has used. Its writes, its warnings and
+    // any error are then discarded.
     loop {
         staying.begin_attempt();
         let mut writer = UndoWriter::default();
         writer.sent.hold();
+        let mut unrestored = Vec::new();
         let result = attempt_or_discard(|| {
             let result = selected.undo(&mut writer, &mut staying);
-            (!staying.needs_repeat).then_some(result)
+            if staying.needs_repeat {
+                return None;
+            }
+            unrestored = waiting.unrestored_people();
+            unrestored.is_empty().then_some(result)
         });
         match result {
             Ok(Some(result)) => {
@@ -72,7 +79,7 @@ pub fn undo(request: &UndoRequest) -> UndoResult {
                 writer.sent.release();
                 failure.rethrow()
             }
-            Ok(None) | Err(_) => (),
+            Ok(None) | Err(_) => waiting.add_entries_of(&unrestored),
         }
     }
 }

@@ -282,22 +282,23 @@ impl<'a> Decisions<'a> {
         let mut erased: Vec<_> = tables
             .map(|table| std::mem::take(&mut table.erased))
             .collect();
-        let referring =
-            erased::exclude_writes(writer, undo.layout, &undo.tables, &erased, conflicts);
+        let waiting = &self.arguments.waiting;
+        let (referring, reasons) =
+            erased::exclude_writes(writer, undo.layout, &undo.tables, &erased, waiting, conflicts);
 
-        let stay = Stay::new(StayReason::Erased);
         let survivors = conflicts.take_staying();
         for (index, target) in writer.targets.iter().enumerate() {
             let is_listed = |row: &mut ErasedRow| {
                 target.is_reverted() || survivors.contains_key(&target.id_of(&row.key))
             };
             for row in erased[index].extract_if(.., is_listed) {
+                let stay = Stay::new(row.reason);
                 self.leave_row(writer, &row.into_write(index, target), &stay);
             }
         }
         if self.overview.is_some() {
-            for write in &referring {
-                self.leave_row(writer, write, &stay);
+            for (write, reason) in referring.iter().zip(reasons) {
+                self.leave_row(writer, write, &Stay::new(reason));
             }
             return;
         }

@@ -4,6 +4,7 @@
 //! its values with *overrides*. [`version::at_entry`] finds the values, and [`UndoWriter`] writes
 //! them. The *live* row is the one in the table now.
 
+use super::reading::{entries, waiting_entries};
 use super::checking::conflicts::Conflicts;
 use super::checking::consent::ConsentCheck;
 use super::checking::derived_consents::DerivedConsents;
@@ -44,7 +45,7 @@ pub struct RestoreRequest<'a> {
 
 /// Updates or reinserts the row. Returns the audited columns that the caller may read, as JSON.
 pub fn restore(request: &RestoreRequest) -> String {
-    guards::open_log(request.table);
+    let (log, recording) = guards::open_log(request.table);
     if !guards::has_privilege(request.table, "INSERT, UPDATE") {
         error::raise(errors::unwritable_table(&table_name(request.table)));
     }
@@ -79,6 +80,10 @@ pub fn restore(request: &RestoreRequest) -> String {
         );
     }
     let overrides = read_overrides(&target, request.overrides);
+    let layout = entries::layout(log, &recording);
+    if waiting_entries::blocks_restore(&layout, request.entry, &target, &key) {
+        error::raise(errors::erasure_waiting(&target.action(&key)));
+    }
 
     writer::in_context(&format!("restore of entry {}", request.entry), || {
         // Lock the row before reading its entries. Otherwise a concurrent UPDATE could commit in

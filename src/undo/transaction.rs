@@ -233,7 +233,7 @@ impl<'a> Undo<'a> {
             if arguments.mode == UndoMode::Revert {
                 target.set_reverted();
             }
-            let erased = plan::take_erased(&target, &mut entries, self.named.as_deref());
+            let erased = plan::take_erased(&target, &mut entries, self.named.as_deref(), &arguments.waiting);
             let planned = PlannedTable {
                 index,
                 first,

@@ -6,8 +6,10 @@
 //! A deleted row is *lost* if its entries were erased, or if it references a lost row. Suppose that
 //! an undo would restore a row of `replies`, whose row of `posts` was later deleted with its
 //! author. The author is lost, so the post is too, and the reply is excluded. Other transactions
-//! may have deleted the rows on such a path, so their last DELETE entries are read too.
+//! may have deleted the rows on such a path, so their last DELETE entries are read too. The entries of
+//! a deleted person whose erasure is still waiting count as erased.
 
+use crate::undo::reading::waiting_entries::WaitingEntries;
 use super::conflicts::{Conflicts, Resolution};
 use crate::engines::audit::layout::EntryLayout;
 use crate::engines::audit::scope::{ListedTable, table_index_of_entry};
@@ -31,7 +33,8 @@ use std::rc::Rc;
 struct DeletedRow {
     table: Oid,
     row: PackedRow,
-    is_lost: bool,
+    /// Why the row is lost, or `None` if it is not.
+    loss: Option<StayReason>,
 }
 
 /// Counts the excluded rows for the final warning. A row counts once, even if several undone
@@ -54,21 +57,24 @@ impl RowCount {
 }
 
 /// Removes and returns the writes that would change or reference a lost row, or that contain a
-/// pseudonym. `erased` is parallel to `writer.targets`, and has the rows whose entries were erased.
+/// pseudonym, each with the reason. `erased` is parallel to `writer.targets`, and has the rows whose
+/// entries were erased.
 pub fn exclude_writes(
     writer: &mut UndoWriter,
     layout: &EntryLayout,
     tables: &[Rc<ListedTable>],
     erased: &[Vec<ErasedRow>],
+    waiting: &WaitingEntries,
     conflicts: &mut Conflicts,
-) -> Vec<UndoWrite> {
-    let mut deleted = needed_deleted_rows(writer, layout, tables);
+) -> (Vec<UndoWrite>, Vec<StayReason>) {
+    let mut deleted = needed_deleted_rows(writer, layout, tables, waiting);
     for (index, rows) in erased.iter().enumerate() {
         deleted.extend(require_deleted(writer, index, rows, conflicts));
     }
-    let mut flags = propagate_loss(writer, &mut deleted).into_iter();
-    let excluded = writer.writes.extract_if(.., |_| flags.next() == Some(true));
-    excluded.collect()
+    let losses = propagate_loss(writer, &mut deleted);
+    let mut is_lost = losses.iter().map(Option::is_some);
+    let excluded = writer.writes.extract_if(.., |_| is_lost.next() == Some(true));
+    (excluded.collect(), losses.into_iter().flatten().collect())
 }
 
 /// Takes the `rows` with erased entries, and returns the deleted ones as lost. Adds a
@@ -81,11 +87,8 @@ fn require_deleted(
     conflicts: &mut Conflicts,
 ) -> Vec<DeletedRow> {
     let target = &writer.targets[index];
-    let keys: Vec<_> = rows
-        .iter()
-        .map(|row| &row.key)
-        .filter(|key| !key.is_empty())
-        .collect();
+    let rows: Vec<_> = rows.iter().filter(|row| !row.key.is_empty()).collect();
+    let keys: Vec<_> = rows.iter().map(|row| &row.key).collect();
     let resets = writer.keys.iter().filter(|key| {
         key.child_target == Some(index)
             && key.constraint.on_delete == KeyAction::Reset
@@ -95,20 +98,24 @@ fn require_deleted(
     columns.extend(resets.flat_map(|key| key.child_columns.clone()));
 
     let mut deleted = Vec::new();
-    for (key, live) in keys.iter().zip(target.rows(&keys, &columns, "")) {
+    for (ErasedRow { key, reason, .. }, live) in rows.iter().zip(target.rows(&keys, &columns, "")) {
         match live {
             None => deleted.push(DeletedRow {
                 table: target.table.oid,
-                row: (*key).clone(),
-                is_lost: true,
+                row: key.clone(),
+                loss: Some(*reason),
             }),
             Some(row) if row.iter().any(|(_, value)| value == "null") => (),
-            Some(_) if conflicts.accept(target, key, StayReason::Erased, None) => (),
+            Some(_) if conflicts.accept(target, key, *reason, None) => (),
             Some(_) => conflicts.add(
                 errors::unrestorable_row,
                 target,
                 key,
-                "its values were erased from the log, and it still exists",
+                if *reason == StayReason::Erased {
+                    "its values were erased from the log, and it still exists"
+                } else {
+                    "its logged values belong to a person whose erasure is waiting"
+                },
                 Resolution::KeepRow,
             ),
         }
@@ -143,6 +150,7 @@ fn needed_deleted_rows(
     writer: &UndoWriter,
     layout: &EntryLayout,
     tables: &[Rc<ListedTable>],
+    waiting: &WaitingEntries,
 ) -> Vec<DeletedRow> {
     let mut needed = Vec::<(Oid, HashSet<PackedRow>)>::new();
     for (index, own) in by_table(&writer.writes) {
@@ -193,7 +201,7 @@ fn needed_deleted_rows(
             continue;
         }
 
-        let found = read_deleted_rows(writer, layout, tables, table, &keys);
+        let found = read_deleted_rows(writer, layout, tables, waiting, table, &keys);
         for key in writer
             .keys
             .iter()
@@ -216,6 +224,7 @@ fn read_deleted_rows(
     writer: &UndoWriter,
     layout: &EntryLayout,
     tables: &[Rc<ListedTable>],
+    waiting: &WaitingEntries,
     table: Oid,
     keys: &HashSet<PackedRow>,
 ) -> Vec<DeletedRow> {
@@ -237,7 +246,7 @@ fn read_deleted_rows(
                 DeletedRow {
                     table,
                     row: (*key).clone(),
-                    is_lost: has_people,
+                    loss: has_people.then_some(StayReason::Erased),
                 },
             );
         }
@@ -252,7 +261,10 @@ fn read_deleted_rows(
                 && !tables[index].timeline().has_former_key(entry.moment)
                 && let Some(one) = entry.key.and_then(|id| deleted.get_mut(ids.get(&id)?))
             {
-                one.is_lost = entry.old.is_none();
+                one.loss = match entry.old {
+                    None => Some(StayReason::Erased),
+                    Some(_) => waiting.contains(&entry.id).then_some(StayReason::ErasureWaiting),
+                };
                 let moment = tables[index].timeline().date(&layout.log, entry.moment);
                 let old = tables[index].with_current_names(entry.old.unwrap_or_default(), moment);
                 one.row = one.row.with(&old);
@@ -270,51 +282,47 @@ fn contains_pseudonym(target: &UndoTarget, write: &UndoWrite) -> bool {
 }
 
 /// Marks the `deleted` rows that reference lost rows as lost, transitively. Returns for each of the
-/// writer's writes whether it must be excluded. A row whose INSERT is excluded is lost too.
-fn propagate_loss(writer: &UndoWriter, deleted: &mut [DeletedRow]) -> Vec<bool> {
+/// writer's writes why it must be excluded, if it must. A row whose INSERT is excluded is lost too.
+fn propagate_loss(writer: &UndoWriter, deleted: &mut [DeletedRow]) -> Vec<Option<StayReason>> {
     let UndoWriter {
         targets,
         writes,
         keys,
         ..
     } = writer;
-    let mut is_excluded: Vec<_> = writes
+    let mut losses: Vec<_> = writes
         .iter()
-        .map(|write| contains_pseudonym(&targets[write.table], write))
+        .map(|write| contains_pseudonym(&targets[write.table], write).then_some(StayReason::Erased))
         .collect();
 
-    let inserted = |write: &UndoWrite| {
-        (write.operation == Operation::Insert)
-            .then(|| (targets[write.table].table.oid, write.wanted.clone()))
+    let inserted = |write: &UndoWrite, loss: Option<StayReason>| {
+        let reason = loss.filter(|_| write.operation == Operation::Insert)?;
+        Some((targets[write.table].table.oid, write.wanted.clone(), reason))
     };
-    let unwritten = writes
-        .iter()
-        .zip(&is_excluded)
-        .filter(|(_, is_excluded)| **is_excluded);
-    let mut lost: Vec<_> = unwritten.filter_map(|(write, _)| inserted(write)).collect();
-    lost.extend(
-        deleted
-            .iter()
-            .filter(|one| one.is_lost)
-            .map(|one| (one.table, one.row.clone())),
-    );
+    let with_losses = writes.iter().zip(&losses);
+    let mut lost: Vec<_> = with_losses.filter_map(|(write, loss)| inserted(write, *loss)).collect();
+    for one in deleted.iter() {
+        lost.extend(one.loss.map(|reason| (one.table, one.row.clone(), reason)));
+    }
 
     // Each round finds the children of the rows that the previous round found to be lost.
     while !lost.is_empty() {
         pgrx::check_for_interrupts!();
         let level = std::mem::take(&mut lost);
-        let lost_of = |table: Oid, columns: &[String]| -> HashSet<PackedRow> {
-            let own = level.iter().filter(|(other, _)| *other == table);
-            own.map(|(_, row)| row.project(columns)).collect()
+        let lost_of = |table: Oid, columns: &[String]| -> HashMap<PackedRow, StayReason> {
+            let own = level.iter().filter(|(other, ..)| *other == table);
+            own.map(|(_, row, reason)| (row.project(columns), *reason)).collect()
         };
 
         let lost_keys: Vec<_> = targets
             .iter()
             .map(|target| lost_of(target.table.oid, &target.key))
             .collect();
-        for (write, is_excluded) in writes.iter().zip(&mut is_excluded) {
-            *is_excluded |= write.is_missing()
-                && lost_keys[write.table].contains(&targets[write.table].key_of(&write.expected));
+        for (write, loss) in writes.iter().zip(&mut losses) {
+            if loss.is_none() && write.is_missing() {
+                let key = targets[write.table].key_of(&write.expected);
+                *loss = lost_keys[write.table].get(&key).copied();
+            }
         }
 
         for key in keys {
@@ -323,24 +331,20 @@ fn propagate_loss(writer: &UndoWriter, deleted: &mut [DeletedRow]) -> Vec<bool> 
                 continue;
             }
 
-            let is_lost =
-                |parent: Option<PackedRow>| parent.is_some_and(|parent| parents.contains(&parent));
-            for (write, is_excluded) in writes.iter().zip(&mut is_excluded) {
-                if !*is_excluded && is_lost(new_parent(key, write)) {
-                    *is_excluded = true;
-                    lost.extend(inserted(write));
+            let loss_of = |parent: Option<PackedRow>| parents.get(&parent?).copied();
+            for (write, loss) in writes.iter().zip(&mut losses) {
+                if loss.is_none() {
+                    *loss = loss_of(new_parent(key, write));
+                    lost.extend(inserted(write, *loss));
                 }
             }
-            for one in deleted
-                .iter_mut()
-                .filter(|one| one.table == key.constraint.table)
-            {
-                if !one.is_lost && is_lost(parent_of(key, |name| one.row.get(name))) {
-                    one.is_lost = true;
-                    lost.push((one.table, one.row.clone()));
+            for one in deleted.iter_mut() {
+                if one.table == key.constraint.table && one.loss.is_none() {
+                    one.loss = loss_of(parent_of(key, |name| one.row.get(name)));
+                    lost.extend(one.loss.map(|reason| (one.table, one.row.clone(), reason)));
                 }
             }
         }
     }
-    is_excluded
+    losses
 }

@@ -6,11 +6,11 @@
 //! 2. [`keep_later`] removes the columns that keep their later values, and then [`erased`] excludes
 //!    the rows of erased people.
 //! 3. [`live_rows`] finds other later changes, [`new_children`] finds references to rows that would
-//!    be deleted, and [`orphans`] finds references to deleted rows, which may become NULL unless
-//!    they are [`needed_references`] of an erasure. [`interim_references`] avoids some that the
-//!    request's older transactions replace anyway. [`conflicts`] reports the conflicts in one
-//!    error, and [`violations`] predicts the errors of constraints. In a revert, or with `table.*`
-//!    in `keep_later`, [`staying`] removes the writes of such rows.
+//!    be deleted, and [`orphans`] finds references to deleted rows, which may become NULL.
+//!    [`interim_references`] avoids some that the request's older transactions replace anyway.
+//!    [`conflicts`] reports the conflicts in one error, and [`violations`] predicts the errors of
+//!    constraints. In a revert, or with `table.*` in `keep_later`, [`staying`] removes the writes
+//!    of such rows.
 //! 4. After the writes, [`live_rows`] reads the rows back. In a table without a primary key,
 //!    [`keyless`] counts them instead. [`consent`] finds the consents that were restored.
 //! 5. After the call's last transaction, [`derived_consents`] refuses consents that no written row
@@ -26,8 +26,7 @@ pub mod interim_references;
 pub mod keep_later;
 pub mod keyless;
 pub mod live_rows;
-pub mod needed_references;
-pub mod new_children;
+pub pub mod new_children;
 pub mod orphans;
 pub mod restored_consents;
 pub mod staying;

@@ -7,8 +7,7 @@
 
 use super::conflicts::{Conflicts, Resolution};
 use super::erased::new_parent;
-use super::needed_references::NeededReferences;
-use crate::engines::audit::{Operation, has_pseudonym, table_name};
+use crate::engines::audit::{self, Log, Operation, has_pseudonym, postponed, table_name, waiting};
 use crate::error::undo as errors;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::undo::planning::stay::{Stay, StayCause, StayReason};
@@ -50,7 +49,7 @@ impl Orphan {
 /// or those that the undo omits because they concern an erased person. A deleted parent row counts
 /// as existing if `writes` or `writer.writes` restores it.
 pub fn find(writer: &UndoWriter, writes: &[UndoWrite], log: Oid) -> Vec<Orphan> {
-    let needed = LazyCell::new(|| NeededReferences::read(log, &writer.attachments));
+    let needs_references = LazyCell::new(|| has_deferred_erasures(log));
     let mut orphans = Vec::new();
     for (key, target) in checked_keys(writer) {
         let candidates = writes.iter().enumerate().filter(|(_, write)| {
@@ -70,7 +69,7 @@ pub fn find(writer: &UndoWriter, writes: &[UndoWrite], log: Oid) -> Vec<Orphan> 
             }
 
             let columns = optional_columns(key, target, write);
-            if write.operation == Operation::Update || !needed.includes(target, write, &columns) {
+            if write.operation == Operation::Update || !*needs_references {
                 orphans.push(Orphan {
                     write: index,
                     stay: missing_parent(key, write).of_columns(columns.clone()),
@@ -81,6 +80,13 @@ pub fn find(writer: &UndoWriter, writes: &[UndoWrite], log: Oid) -> Vec<Orphan> 
         }
     }
     orphans
+}
+
+/// Checks whether the log is under a legal hold, or an erasure is due and has not run yet. If an undo
+/// then reinserted a deleted person's post with NULL in `posts.author_id`, the erasure would no
+/// longer recognize the post as theirs, and its text would remain for good.
+fn has_deferred_erasures(log: Oid) -> bool {
+    audit::is_on_hold(&Log::open(log)) || waiting::is_any_overdue() || postponed::due().contains(&log)
 }
 
 /// Explains that the row which `write` would reference through `key` does not exist.

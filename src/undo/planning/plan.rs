@@ -5,6 +5,8 @@
 //! after the change. A *write* is the INSERT, UPDATE or DELETE that reverts one row. An *erasure*
 //! removes a person's images from the log, and replaces their id with a pseudonym.
 
+use super::stay::StayReason;
+use crate::undo::reading::waiting_entries::WaitingEntries;
 use super::net_change::{self, NetChange, Tallies};
 use super::target::UndoTarget;
 use super::write::{self, UndoWrite};
@@ -25,6 +27,8 @@ pub struct ErasedRow {
     pub key: PackedRow,
     /// The first INSERT or DELETE among the row's erased entries, or else UPDATE.
     operation: Operation,
+    /// `Erased`, or `ErasureWaiting` if the log still has the values.
+    pub reason: StayReason,
 }
 
 impl ErasedRow {
@@ -53,14 +57,15 @@ pub fn reverse_of(logged: Operation) -> Operation {
     }
 }
 
-/// Removes all entries of each row that has an erased entry, and returns these rows. Raises an
-/// error if `named`, the entry that the caller passed, is erased.
+/// Removes all entries of each row that has an erased or `waiting` entry, and returns these rows.
+/// Raises an error if `named`, the entry that the caller passed, is one of those.
 pub fn take_erased(
     target: &UndoTarget,
     entries: &mut Vec<UndoEntry>,
     named: Option<&str>,
+    waiting: &WaitingEntries,
 ) -> Vec<ErasedRow> {
-    let is_erased = |entry: &UndoEntry| !entry.has_values();
+    let is_erased = |entry: &UndoEntry| !entry.has_values() || waiting.contains(&entry.id);
     let mut positions = HashMap::new();
     let mut rows = Vec::<ErasedRow>::new();
     for entry in entries.iter().filter(|entry| is_erased(entry)) {
@@ -69,7 +74,15 @@ pub fn take_erased(
             .as_ref()
             .map(|id| key_of_id(target, id))
             .unwrap_or_default();
+        let reason = if entry.has_values() {
+            StayReason::ErasureWaiting
+        } else {
+            StayReason::Erased
+        };
         if named == Some(entry.id.as_str()) {
+            if reason == StayReason::ErasureWaiting {
+                error::raise(errors::erasure_waiting(&target.action(&key)));
+            }
             target.refuse(
                 errors::erased_row,
                 &key,
@@ -85,7 +98,7 @@ pub fn take_erased(
         if position == rows.len() {
             let is_known = !key.iter().any(|(_, value)| has_pseudonym(value));
             let key = if is_known { key } else { PackedRow::default() };
-            rows.push(ErasedRow { key, operation });
+            rows.push(ErasedRow { key, operation, reason });
         } else if rows[position].operation == Operation::Update {
             rows[position].operation = operation;
         }

@@ -19,6 +19,8 @@ pub enum StayReason {
     ParentMissing,
     CheckViolated,
     Erased,
+    /// The entries belong to a deleted person whose erasure the log option `erase_after` delays.
+    ErasureWaiting,
     Consent,
     Person,
     Unaudited,
@@ -39,6 +41,7 @@ impl StayReason {
             StayReason::ParentMissing => "parent missing",
             StayReason::CheckViolated => "check violated",
             StayReason::Erased => "erased",
+ StayReason::ErasureWaiting => "erasure waiting",
             StayReason::Consent => "consent",
             StayReason::Person => "person",
             StayReason::Unaudited => "not audited",

@@ -4,7 +4,9 @@
 //! their old and new values as [`packed_row`]s. [`log_tables`] translates them to the current
 //! column names. [`later_entries`] searches for the changes of other transactions, and
 //! [`responsible`] finds the entries that a revert reports as being in its way.
+//! [`waiting_entries`] finds those that count as erased, because their person was deleted.
 
+pub mod waiting_entries;
 pub mod activity;
 pub mod already_undone;
 pub mod entries;

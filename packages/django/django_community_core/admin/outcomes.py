@@ -20,6 +20,7 @@ EXPLANATIONS = {
     "parent missing": "It would refer to a deleted row.",
     "check violated": "The former value violates a constraint.",
     "erased": "It refers to an erased person or row, or its own values were erased from the log.",
+    "erasure waiting": "It belongs to a deleted person. If that deletion was a mistake, revert it first.",
     "consent": "It concerns a person's consent or a match.",
     "person": "Deleting the row would erase a person's data.",
     "not audited": "The table is no longer audited.",

@@ -105,6 +105,10 @@ pub struct Discovery<'a> {
     pub unlogged: HashMap<RelationName, LoggedRows>,
     /// Parallel to `links`: the person's rows that each link has found so far.
     pub found: Vec<LinkRows>,
+    /// Shared rows that were deleted after this time are skipped, because their deletion may be a
+    /// mistake that the log option `erase_after` leaves time to revert.
+    pub spares_shared_since: i64,
+    pub has_spared_rows: bool,
 }
 
 impl<'a> Discovery<'a> {
@@ -131,6 +135,8 @@ impl<'a> Discovery<'a> {
             tables,
             unlogged,
             found: vec![LinkRows::default(); links.len()],
+            spares_shared_since: i64::MAX,
+            has_spared_rows: false,
         }
     }
 
@@ -242,7 +248,9 @@ impl<'a> Discovery<'a> {
                     (ErasureScope::Named, RowStatus::Moved) => !link.is_nullable && is_last(),
                     _ => false,
                 };
-                if should_erase {
+                if should_erase && link.entry.is_shared() && history.end() > self.spares_shared_since {
+                    self.has_spared_rows = true;
+                } else if should_erase {
                     to_erase.push((key.clone(), history_index));
                     found.spellings.extend(last);
                 }

@@ -124,6 +124,9 @@ pub fn with_link_graph<T>(work: impl FnOnce(&LinkGraph) -> T) -> T {
 fn last_search_times(links: &[Link], people: &[ColumnRef]) -> FxHashMap<LinkReference, i64> {
     let mut times = FxHashMap::default();
 
+    // The last search has skipped the shared rows that were deleted less than `erase_after` before.
+    let delay = job::delay_of_shared_rows(links).unwrap_or(0);
+
     for erasure in pending::read(None) {
         let person = Person {
             ids: vec![erasure.id],
@@ -138,7 +141,7 @@ fn last_search_times(links: &[Link], people: &[ColumnRef]) -> FxHashMap<LinkRefe
         for (link_index, values) in values_by_link.into_iter().enumerate() {
             if people[link_index].table == erasure.people {
                 for value in values {
-                    times.insert((link_index, value), erasure.searched_at);
+                    times.insert((link_index, value), erasure.searched_at.saturating_sub(delay));
                 }
             }
         }

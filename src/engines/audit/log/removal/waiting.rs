@@ -18,7 +18,8 @@ SELECT DISTINCT $1::regclass, id, at, at + $3 * interval '1 microsecond'
 FROM unnest($2) AS id, (SELECT clock_timestamp() AS at OFFSET 0) AS now";
 
 const READ: &str = "
-SELECT people::oid, id, min(due_at), min(due_at) <= now() FROM community_state.waiting_erasure GROUP BY 1, 2 ORDER BY 1, 3";
+SELECT people::oid, id, min(due_at), min(due_at) <= now(), max(deleted_at)
+FROM community_state.waiting_erasure GROUP BY 1, 2 ORDER BY 1, 3";
 
 /// Skips the deletions that a running undo has cancelled. `searched_at` makes the next search read
 /// the whole log.
@@ -55,11 +56,14 @@ WHERE searched_at = '-infinity' AND NOT EXISTS (
     SELECT FROM community_state.waiting_erasure w WHERE (w.people, w.id) = (e.people, e.id))
 LIMIT 1";
 
+#[derive(Clone)]
 pub struct WaitingPerson {
     pub people: Oid,
     pub id: String,
     pub due_at: TimestampWithTimeZone,
     pub is_due: bool,
+    /// The time of the last deletion of this id, in microseconds.
+    pub deleted_at: i64,
 }
 
 /// Stores that the people `ids` were deleted just now, and must be erased after `microseconds`.
@@ -76,6 +80,7 @@ pub fn all() -> Vec<WaitingPerson> {
             id: row.required(2),
             due_at: row.required(3),
             is_due: row.required(4),
+ deleted_at: row.required::<TimestampWithTimeZone>(5).into_inner(),
         })
     };
     state::as_owner_of(TABLE, read).unwrap_or_default()

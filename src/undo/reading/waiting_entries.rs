@@ -1,0 +1,127 @@
+//! Finds the entries (rows of the audit log) that an undo treats as erased, because the erasure of
+//! their person is only waiting for the deadline of the log option `erase_after`.
+//!
+//! Suppose that all diaries are deleted by mistake, Wren then deletes her account, and a new member
+//! takes her name. Her diary is still in the log, but a revert must not give it to the new member.
+//! Her entries are usable only by an undo that restores her too, which cancels her erasure.
+
+use super::packed_row::PackedRow;
+use crate::undo::planning::target::UndoTarget;
+use super::{entries, log_tables};
+use crate::engines::audit::layout::EntryLayout;
+use crate::engines::audit::scope::table_index_of_entry;
+use crate::engines::audit::waiting::{self, WaitingPerson};
+use crate::engines::audit::Operation;
+use crate::engines::person::erasure::preview;
+use crate::pg::query::Snapshot;
+use pgrx::pg_sys::Oid;
+use std::cell::RefCell;
+use std::collections::{HashMap, HashSet};
+
+#[derive(Default)]
+pub struct WaitingEntries {
+    log: Oid,
+    ids: RefCell<HashSet<String>>,
+    /// The waiting people whose own row the undone transactions have changed or deleted. Their
+    /// entries are used until an attempt shows that the undo does not restore them.
+    returning: RefCell<Vec<WaitingPerson>>,
+    /// The DELETE entries of those rows. They always stay usable, so that the result reports why
+    /// the person is not restored, such as `value taken`.
+    deletions: HashSet<String>,
+}
+
+impl WaitingEntries {
+    /// `entry_ids` has an entry of each transaction to undo, newest first.
+    pub fn read(layout: &EntryLayout, entry_ids: &[String]) -> WaitingEntries {
+        let mut people = deleted_since(layout, entry_ids.last().map(String::as_str));
+        if people.is_empty() {
+            return WaitingEntries::default();
+        }
+
+        let tables = log_tables::all(&layout.log);
+        let by_key: HashMap<_, _> = people.iter().map(|one| ((one.people, &one.id), one)).collect();
+        let mut changed = HashSet::new();
+        let mut deletions = HashSet::new();
+        for entry in entry_ids.iter().flat_map(|id| entries::of_transaction(layout, id)) {
+            if entry.operation != Operation::Insert
+                && let Some(key) = &entry.key
+                && let Some(index) = table_index_of_entry(&tables, &entry.origin)
+                && let Some(person) = by_key.get(&(tables[index].oid, key))
+                && entry.moment <= Some(person.deleted_at)
+            {
+                changed.insert((person.people, person.id.clone()));
+                if entry.operation == Operation::Delete {
+                    deletions.insert(entry.id);
+                }
+            }
+        }
+
+        let returning = people.extract_if(.., |one| changed.contains(&(one.people, one.id.clone())));
+        let found = WaitingEntries {
+            log: layout.log.table,
+            ids: RefCell::default(),
+            returning: RefCell::new(returning.collect()),
+            deletions,
+        };
+        found.add_entries_of(&people);
+        found
+    }
+
+    pub fn contains(&self, entry_id: &str) -> bool {
+        self.ids.borrow().contains(entry_id)
+    }
+
+    pub fn has_returning_people(&self) -> bool {
+        !self.returning.borrow().is_empty()
+    }
+
+    /// Returns the people whose entries an attempt has used without cancelling their erasure. Call
+    /// this after its writes.
+    pub fn unrestored_people(&self) -> Vec<WaitingPerson> {
+        let mut returning = self.returning.borrow().clone();
+        if !returning.is_empty() {
+            let now = Snapshot::Latest.run(waiting::all);
+            let now: HashSet<_> = now.iter().map(identity).collect();
+            returning.retain(|one| now.contains(&identity(one)));
+        }
+        returning
+    }
+
+    /// Treats the entries of `people` as erased from now on. Call this while no write of the undo
+    /// is in effect, because the search reads the tables.
+    pub fn add_entries_of(&self, people: &[WaitingPerson]) {
+        let added: HashSet<_> = people.iter().map(identity).collect();
+        self.returning
+            .borrow_mut()
+            .retain(|one| !added.contains(&identity(one)));
+
+        let ids = Snapshot::Latest.run(|| preview::entries_of(people, self.log));
+        self.ids.borrow_mut().extend(&ids - &self.deletions);
+    }
+}
+
+/// Checks whether `restore_row` must not use the entry for the row `key`. It may use that of a
+/// waiting person's own row.
+pub fn blocks_restore(layout: &EntryLayout, entry_id: &str, target: &UndoTarget, key: &PackedRow) -> bool {
+    let mut people = deleted_since(layout, Some(entry_id));
+    people.retain(|one| !target.relatives.contains(&one.people) || one.id != target.key_text(key));
+    Snapshot::Latest.run(|| preview::entries_of(&people, layout.log.table)).contains(entry_id)
+}
+
+fn identity(person: &WaitingPerson) -> (Oid, &str, i64) {
+    (person.people, &person.id, person.deleted_at)
+}
+
+/// Returns the waiting people who were deleted after the transaction of `entry_id` began. The rows
+/// of a person who had left before were no longer that person's when the transaction changed them.
+fn deleted_since(layout: &EntryLayout, entry_id: Option<&str>) -> Vec<WaitingPerson> {
+    let mut people = Snapshot::Latest.run(waiting::all);
+    if people.is_empty() {
+        return people;
+    }
+    let Some(entry) = entry_id.and_then(|id| entries::by_id(layout, id)) else {
+        return Vec::new();
+    };
+    people.retain(|one| Some(one.deleted_at) >= entry.origin.time);
+    people
+}
