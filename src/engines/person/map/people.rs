@@ -5,7 +5,7 @@
 //! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use super::foreign_keys::ColumnRef;
-use super::link::{Link, Withheld};
+use super::link::Link;
 use super::{former, migrations};
 use crate::attachment::feature::Engine;
 use crate::attachment::locks::SetupLocks;
@@ -13,7 +13,7 @@ use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store};
 use crate::engines::person::erasure::deletion::{self, DeletedFrom};
 use crate::engines::person::map;
-use crate::engines::person::questions::wording;
+use crate::engines::person::questions::open_questions;
 use crate::engines::person::spec::People;
 use crate::error::{self, person as errors};
 use crate::pg::catalog::lookup;
@@ -23,7 +23,8 @@ use pgrx::pg_sys::Oid;
 use pgrx::{PgLogLevel, PgTrigger};
 
 /// Marks `table` as a table of people, and returns the links that lead to it, except those of owned
-/// rows (`holds => 'owned'`). Raises an error unless it has a single-column primary key.
+/// rows (`holds => 'owned'`). Sends one notice if `doctor()` has questions about them. Raises an
+/// error unless the table has a single-column primary key.
 pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
     let name = qualified_name(&map::open_own(table));
     let Ok([key]) = <[String; 1]>::try_from(Table::existing(table).primary_key()) else {
@@ -37,24 +38,14 @@ pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
     links.retain(|link| link.leads_to(Some(table)));
     migrations::store_stopped_links(&links);
     links.retain(|link| !link.is_owned());
-    for link in &links {
-        report_withheld(link, engines);
+
+    let all_open = open_questions::all(engines).into_iter();
+    let open = all_open.filter(|open| open.people == name);
+    let count: usize = open.map(|open| open.questions.len()).sum();
+    if count > 0 {
+        errors::open_questions(&name, count).report(PgLogLevel::NOTICE);
     }
     links
-}
-
-/// Sends a NOTICE if a link such as `letters.sender_id` is not exported by default. Stays silent
-/// about child tables such as `items`, and about rows that must be hidden from the person.
-fn report_withheld(link: &Link, engines: &[&'static Engine]) {
-    if let Some(withheld) = link
-        .withheld
-        .filter(|withheld| *withheld != Withheld::Indirect)
-        && !wording::is_hidden_from_person(link, engines)
-    {
-        let table = link.table.name.to_string();
-        errors::rows_left_out(&table, &link.column.name, withheld.reason())
-            .report(PgLogLevel::NOTICE);
-    }
 }
 
 pub fn undeclare(table: Oid) -> bool {
