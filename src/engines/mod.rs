@@ -60,6 +60,7 @@ pub fn daily_checks() -> Vec<&'static DailyCheck> {
         &benchmark::publish::daily::CHECK,
         &pair::missing::CHECK,
         &person::leftovers::CHECK,
+        &person::questions::unmet_conditions::CHECK,
         &audit::exposure::secrets::CHECK,
         &audit::log::removal::statistics::CHECK,
         &NEW_RULES,

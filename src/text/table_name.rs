@@ -1,6 +1,8 @@
 //! Recognizes a table in the way that applications write its name: as a model in the type column of
 //! a polymorphic association, such as `BlogPost`, or in the singular, as in `blog_post_id`.
 
+use std::collections::BTreeSet;
+
 /// English nouns whose plural no ending explains, as (singular, plural).
 const IRREGULAR: [(&str, &str); 6] = [
     ("person", "people"),
@@ -32,6 +34,23 @@ pub fn spells_table(value: &str, table: &str) -> bool {
     let table = letters_of(table);
     !value.is_empty()
         && (value == table || is_plural_of(&table, &value) || is_plural_of(&value, &table))
+}
+
+/// Returns the name of `table` in lower case without separators, and in the other grammatical
+/// number. There can be several candidates: `parties` comes from `party`, but `rookies` from
+/// `rookie`.
+pub fn spellings(table: &str) -> BTreeSet<String> {
+    let name = letters_of(table);
+    let is_plural = name.ends_with('s') && !name.ends_with("ss") && !name.ends_with("us");
+
+    let mut spellings = BTreeSet::from([name.clone()]);
+    for (one, many) in IRREGULAR.iter().chain(&ENDINGS) {
+        spellings.extend(name.strip_suffix(many).map(|stem| format!("{stem}{one}")));
+        if !is_plural {
+            spellings.extend(name.strip_suffix(one).map(|stem| format!("{stem}{many}")));
+        }
+    }
+    spellings
 }
 
 fn letters_of(name: &str) -> String {

@@ -72,6 +72,10 @@ pub struct Entry {
     /// if the declaration is repeated, or if `status()` itself has suggested the column.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub confirmed: bool,
+    /// Silences the warning that no row meets `condition`. It is set if the declaration is repeated
+    /// with the same condition while that warning applies.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub accepts_unmet_condition: bool,
     /// Set if `holds => 'nobody'` on the primary key made the map ignore the whole table. Lists the
     /// table's foreign key columns at that time, so that a key to people that is added later puts
     /// the table back on the map. Release 0.5.0 did not store this.

@@ -7,7 +7,7 @@ use super::{defaults, former, migrations};
 use crate::attachment::table::Table;
 use crate::attachment::{module_script, secrets};
 use crate::engines::audit::log_copies::stopped;
-use crate::engines::person::questions::open_questions;
+use crate::engines::person::questions::{open_questions, unmet_conditions};
 use crate::engines::person::spec::{Entry, Holds, Role};
 use crate::engines::person::{export, map};
 use crate::error::{self, person as errors};
@@ -31,6 +31,7 @@ pub fn declare(table: Oid, mut entry: Entry) {
             }
         }
         warn_of_replaced(&link);
+        entry.accepts_unmet_condition = unmet_conditions::is_accepted_by_repeating(&link);
         if link.ignores_table() {
             entry.known_keys = Some(
                 ForeignKeys::of_table(table)

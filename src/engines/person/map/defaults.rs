@@ -5,8 +5,9 @@
 //! direct link, and `items.order_id` a link through the parent `orders`, unless these columns were
 //! declared explicitly. Defaults are never stored, so they reflect every migration.
 
+use crate::text::table_name::spells_table;
 use super::case::{Declaration, LinkCase};
-use super::column_names::{models_of, only_acts, refers_to};
+use super::column_names::{only_acts, refers_to};
 use super::foreign_keys::{self, ColumnRef, ForeignKeys};
 use super::link::{Link, Withheld};
 use crate::attachment::secrets::table_looks_secret;
@@ -192,9 +193,8 @@ fn infer_people(link: &Link, all: &[Declared], holders: &[HashSet<ColumnRef>]) -
     {
         let condition = link.entry.condition.as_deref().unwrap_or_default();
         let is_in_condition = |people: &Declared| {
-            models_of(&people.table.name.relation)
-                .iter()
-                .any(|model| condition.contains(&format!("'{model}'")))
+            let mut literals = condition.split('\'').skip(1).step_by(2);
+            literals.any(|value| spells_table(value, &people.table.name.relation))
         };
         let has_namesake = |people: &Declared| {
             let own = all

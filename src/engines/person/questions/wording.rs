@@ -4,6 +4,7 @@
 //!
 //! A *link* is a column that leads to a person, whose export and audit log erasure follow it.
 
+use crate::text::table_name;
 use super::line::{Offer, OfferKind};
 use super::mentions::CopiedColumns;
 use crate::attachment::feature::Engine;
@@ -170,8 +171,8 @@ impl Question {
         };
         let is_hidden = is_hidden_from_person(&link, engines);
         if !is_hidden && leads_to_people(&mut link) {
-            let note = match type_condition(&link, &link.people) {
-                Some(condition) => format!("where {condition}"),
+            let note = match describe_type_condition(&link) {
+                Some(condition) => format!("where {condition}, in any spelling"),
                 None => "no foreign key".to_owned(),
             };
             return Question::of_key(&link, doubt, OfferKind::Unmapped, &note);
@@ -235,10 +236,23 @@ pub(super) fn holds_of_dismissal(table: &Table, column: &str) -> Holds {
     }
 }
 
-/// Returns `owner_type = 'User'` if the link is a polymorphic key `owner_id` to the table `users`.
+/// If the link is a polymorphic key such as `owner_id`, returns the condition that `owner_type`
+/// spells one of the tables `people`. It accepts `AdminUser`, `admin_users` and `Admin::User` alike.
 pub(super) fn type_condition(link: &Link, people: &[Oid]) -> Option<String> {
     let column = quote_ident(&type_column(&link.table, &link.column.name)?);
-    people
+    let values = people
+        .iter()
+        .filter_map(|table| Table::of(*table))
+        .flat_map(|table| table_name::spellings(&table.name.relation))
+        .map(|value| quote_literal(&value))
+        .reduce(|all, one| format!("{all}, {one}"))?;
+    Some(format!("translate(lower({column}::text), '_:- .', '') IN ({values})"))
+}
+
+/// Describes the [`type_condition`] by its usual value, as in `owner_type = 'User'`.
+fn describe_type_condition(link: &Link) -> Option<String> {
+    let column = quote_ident(&type_column(&link.table, &link.column.name)?);
+    link.people
         .iter()
         .filter_map(|table| Table::of(*table))
         .flat_map(|table| models_of(&table.name.relation))
