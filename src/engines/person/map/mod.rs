@@ -17,6 +17,7 @@ pub mod migrations;
 pub mod people;
 pub mod search;
 
+use std::cell::LazyCell;
 use self::defaults::OptionalKeys;
 use self::foreign_keys::{ColumnRef, ForeignKeys};
 use self::link::Link;
@@ -51,6 +52,20 @@ pub fn as_modules_owner<T>(work: impl FnOnce() -> T) -> T {
 /// Returns all current links, both declared and derived, ordered by table and column name.
 pub fn links() -> Vec<Link> {
     read_links(None, OptionalKeys::Ignored)
+}
+
+/// Returns a test of whether a column may lead to a person: it is a link, or it is named like a
+/// person's id, which also applies before `declare_people` is called.
+pub fn person_test() -> impl Fn(&Table, &str) -> bool {
+    let links = LazyCell::new(links);
+    move |table, column| {
+        let is_link = |link: &Link| {
+            link.table.oid == table.oid
+                && link.column.name == column
+                && !matches!(link.entry.holds, Holds::Nobody | Holds::Copy)
+        };
+        column_names::suggests_a_person(column) || links.iter().any(is_link)
+    }
 }
 
 /// Returns the links that the map would have if `column` were not declared.
