@@ -98,7 +98,7 @@ fn attachments(
 > {
     let _snapshot = Snapshot::showing_own_writes().enter();
     let listed = match table {
-        None => listing::all(&engines::all()),
+        None => engines::list_attachments(),
         Some(table) => {
             let (_, unreadable) = store::group(&engines::all(), trigger::on(&[table.oid()]));
             listing::of(DdlScope::around(vec![table.oid()]).parts(), unreadable)

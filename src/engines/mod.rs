@@ -18,6 +18,7 @@ pub mod rollup;
 // that it referenced a person, so that erasing the person still finds the earlier audit entries.
 pub use person::map::migrations::{after_statement, before_statement};
 
+use crate::attachment::listing::{self, ListedAttachment};
 use crate::attachment::daily::DailyCheck;
 use crate::attachment::feature::{Engine, FeatureSpec};
 use crate::attachment::table::Table;
@@ -52,6 +53,11 @@ pub fn all() -> Vec<&'static Engine> {
         protect::spec::Protection::engine(),
         retention::spec::Retention::engine(),
     ]
+}
+
+/// Lists the features on the current user's tables, each with its problems.
+pub fn list_attachments() -> Vec<ListedAttachment> {
+    person::map::with_shared_links(|| listing::all(&all()))
 }
 
 /// Returns the checks that `maintain` runs once a day.

@@ -17,7 +17,8 @@ pub mod migrations;
 pub mod people;
 pub mod search;
 
-use std::cell::LazyCell;
+use std::cell::{LazyCell, OnceCell, RefCell};
+use std::rc::Rc;
 use self::defaults::OptionalKeys;
 use self::foreign_keys::{ColumnRef, ForeignKeys};
 use self::link::Link;
@@ -52,6 +53,25 @@ pub fn as_modules_owner<T>(work: impl FnOnce() -> T) -> T {
 /// Returns all current links, both declared and derived, ordered by table and column name.
 pub fn links() -> Vec<Link> {
     read_links(None, OptionalKeys::Ignored)
+}
+
+backend_state! {
+    /// The links of the running [`with_shared_links`], which are read at their first use.
+    static SHARED: RefCell<Option<Rc<OnceCell<Rc<[Link]>>>>> = const { RefCell::new(None) };
+}
+
+/// Runs `work`, which must not change the schema, and lets its calls of [`shared_links`] read the
+/// map only once. `status()` would otherwise read it for each declaration.
+pub fn with_shared_links<T>(work: impl FnOnce() -> T) -> T {
+    let outer = SHARED.replace(Some(Rc::default()));
+    let _restore = scopeguard::guard(outer, |outer| SHARED.set(outer));
+    work()
+}
+
+/// Returns the same as [`links`].
+pub fn shared_links() -> Rc<[Link]> {
+    let shared = SHARED.with_borrow(Clone::clone).unwrap_or_default();
+    shared.get_or_init(|| links().into()).clone()
 }
 
 /// Returns a test of whether a column may lead to a person: it is a link, or it is named like a

@@ -159,15 +159,19 @@ pub fn condition(link: &Link, values: &[LinkValue], person: &Person) -> String {
     let key = ComparedColumn::of(&link.table, &link.column.name);
     let kind = Id::of(key.base);
     let mut ids = texts(values, 0);
-    ids.retain(|id| kind.is_none_or(|kind| kind.accepts(id)));
+    ids.retain(|id| kind.is_none_or(|kind| kind.accepts(id)) && fits(id, key.base));
     let ids = array(&ids);
 
     let found = match link.entry.holds {
         Holds::Address => has_address(link, &key.column, person),
         _ if key.base == pg_sys::UUIDARRAYOID => format!("{} && {ids}::uuid[]", key.column),
+        // PostgreSQL hashes the list only if it has the column's own type. It would compare each
+        // `integer` with all elements of a `bigint[]`.
         _ => format!(
             "{} {} ANY ({ids}::{}[])",
-            key.column, key.equal, key.type_name
+            key.column,
+            operators::equal(key.base, key.base).unwrap_or("=".to_owned()),
+            catalog::type_name(key.base, -1)
         ),
     };
 
@@ -178,6 +182,16 @@ pub fn condition(link: &Link, values: &[LinkValue], person: &Person) -> String {
     ];
     let conditions: Vec<_> = conditions.into_iter().flatten().collect();
     format!("({})", conditions.join(") AND ("))
+}
+
+/// Returns false for an id that is too large for an integer type. An `integer` column can reference
+/// a `bigint` key.
+fn fits(id: &str, base_type: pg_sys::Oid) -> bool {
+    match base_type {
+        pg_sys::INT2OID => id.parse::<i16>().is_ok(),
+        pg_sys::INT4OID => id.parse::<i32>().is_ok(),
+        _ => true,
+    }
 }
 
 /// Returns SQL that compares all columns of a foreign key with the values, or `None` if the key has
