@@ -80,6 +80,9 @@ WITH app_role AS (
     FROM relation r JOIN pg_index i ON i.indrelid = r.oid JOIN pg_class ic ON ic.oid = i.indexrelid
     WHERE NOT EXISTS (SELECT FROM pg_constraint c WHERE c.conindid = i.indexrelid
                       AND c.conrelid = i.indrelid AND c.contype IN ('p', 'u', 'x'))
+      -- Exclude the indexes on the owners of an audit log's seals. They have two forms, and
+      -- replacing one by the other would block the log's writers. See `owner_indexes.rs`.
+      AND NOT (r.relname LIKE '%\_seal' AND coalesce(pg_get_expr(i.indexprs, i.indrelid), '') ~ 'personal.*person')
     UNION ALL
     SELECT 8, p.pronamespace, 'function', '', p.signature, concat_ws(' ', pg_get_function_result(p.oid), l.lanname,
            p.provolatile, p.proparallel, CASE WHEN p.prosecdef THEN 'definer' END,

@@ -6,18 +6,17 @@
 //! A compact seal has one object for each owner, usually one or two, and a B-tree on each position
 //! finds them. A seal in the long form has one for each erasable value. Lists of three or more are
 //! in a GIN index instead, which writes more WAL for each key. A log from before release 0.11.0 has
-//! one GIN index on all lists, and so has the log of a module.
+//! one GIN index on all lists. The installer's comparison ignores these indexes, so that the log of
+//! a module keeps the form that it has.
 
 use super::Log;
 use super::access;
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
-use crate::attachment::{guard, module_script};
-use crate::pg::catalog::lookup::RelationName;
+use crate::attachment::guard;
 use crate::pg::catalog::quote_ident;
 use crate::pg::catalog::trigger_cache::{Cacheable, Cached, TriggerCache};
 use crate::pg::query::{self, Snapshot, Statement};
-use crate::state::module_tables;
 use pgrx::pg_sys::{Oid, TEXTARRAYOID};
 use std::rc::Rc;
 
@@ -53,8 +52,6 @@ enum OwnerIndex {
     SecondOwner,
     /// The GIN index on the lists with three or more objects.
     LongLists,
-    /// The GIN index of an older log, which replaces the other three.
-    AllLists,
 }
 
 impl OwnerIndex {
@@ -64,7 +61,6 @@ impl OwnerIndex {
             OwnerIndex::FirstOwner => "first owners",
             OwnerIndex::SecondOwner => "second owners",
             OwnerIndex::LongLists => "further owners",
-            OwnerIndex::AllLists => "owners",
         }
     }
 
@@ -84,10 +80,6 @@ impl OwnerIndex {
             OwnerIndex::LongLists => {
                 "USING gin (jsonb_path_query_array(personal, '$[*].person')) \
                  WHERE jsonb_typeof(personal -> 2) = 'object'"
-            }
-            OwnerIndex::AllLists => {
-                "USING gin (jsonb_path_query_array(personal, '$[*].person')) \
-                 WHERE personal IS NOT NULL"
             }
         }
     }
@@ -186,26 +178,14 @@ impl OwnerSearch {
     }
 }
 
-/// An update gives each module the indexes of a fresh installation. Changing those of a module's
-/// log would therefore block its writers, for little gain: its seals are in the long form.
-fn is_of_module(log: &Log) -> bool {
-    let is_installed = |name| module_tables::installed_module(&name).is_some();
-    module_script::is_running() || RelationName::of(log.table).is_some_and(is_installed)
-}
-
 /// Creates the indexes that the log's table of seals, which has the OID `seals`, lacks.
 pub fn create(log: &Log, seals: Oid) {
-    let mut missing = ExistingIndexes::of(seals).missing();
-    if !missing.is_empty() && is_of_module(log) {
-        missing = vec![OwnerIndex::AllLists];
-    }
-
-    for index in missing {
+    for index in ExistingIndexes::of(seals).missing() {
         let name = match index {
             OwnerIndex::FirstOwner | OwnerIndex::SecondOwner => String::new(),
             // The GIN index has the name of an older log's, because the manual's conversion ends
             // by dropping that, and must also work on a new log.
-            OwnerIndex::LongLists | OwnerIndex::AllLists => {
+            OwnerIndex::LongLists => {
                 let gin = quote_ident(&format!("{}_person_idx", log.spec.side_tables[0]));
                 format!("IF NOT EXISTS {gin}")
             }
@@ -215,7 +195,7 @@ pub fn create(log: &Log, seals: Oid) {
     }
 }
 
-/// Reports the missing indexes of the current user's large logs. The checks of modules cover theirs.
+/// Reports the missing indexes of the current user's large logs.
 pub fn findings() -> Vec<Finding> {
     const IS_LARGE: &str = "SELECT reltuples >= 100000 FROM pg_class WHERE oid = $1";
     guard::each(access::owned(None), |table| {
@@ -225,7 +205,7 @@ pub fn findings() -> Vec<Finding> {
         let Ok(log) = Log::look_up(table) else {
             return Vec::new();
         };
-        let needs_indexes = !log.spec.erasable.is_empty() && !is_of_module(&log);
+        let needs_indexes = !log.spec.erasable.is_empty();
         let Some(seals) = log.sides[0].filter(|_| needs_indexes) else {
             return Vec::new();
         };
