@@ -36,6 +36,7 @@ use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use std::cell::{Cell, RefCell};
 use std::ffi::CStr;
+use std::ops::ControlFlow;
 use std::rc::Rc;
 
 /// A statement with more transition rows (old plus new) writes bulk entries, subject to
@@ -169,6 +170,7 @@ impl Recorder {
             self.inputs.each(trigger, is_retention, |inputs, size| {
                 changed.add(&inputs);
                 largest = size.max(largest);
+                ControlFlow::Continue(())
             });
             if changed.count() == 0 && !variant.is_single_row {
                 return;
@@ -199,11 +201,14 @@ impl Recorder {
             let shared = arguments(user, self.has_non_uuid_actors);
             let inputs: Vec<_> = shared.into_iter().chain(of_row).collect();
             let direct = self.direct.as_ref();
-            if !direct.is_some_and(|entry| entry.write(&self.erasable, |insert| insert(&inputs))) {
+            let write =
+                |entry: &DirectEntry| entry.write(&self.erasable, |insert| _ = insert(&inputs));
+            if !direct.is_some_and(write) {
                 with_settings(&[SAFE_SEARCH_PATH], || {
                     query::execute(&self.insert_one, &inputs)
                 });
             }
+            ControlFlow::Continue(())
         })
     }
 
@@ -213,11 +218,6 @@ impl Recorder {
         let Some(direct) = &self.direct else {
             return false;
         };
-        // A statement that writes no entry must not lock the log.
-        if !self.inputs.has_change(trigger) {
-            return true;
-        }
-
         let shared = arguments(user, self.has_non_uuid_actors);
         direct.write(&self.erasable, |insert| {
             self.inputs.each(trigger, false, |of_row, _| {

@@ -19,6 +19,7 @@ use crate::pg::rows::transition_tables::count_rows;
 use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
 use std::cell::LazyCell;
+use std::ops::ControlFlow;
 
 pub struct RowInputs {
     pub entry_sql: EntrySql,
@@ -85,26 +86,14 @@ impl RowInputs {
         }
     }
 
-    /// Returns false for an UPDATE that has changed no audited column of any row.
-    pub fn has_change(&self, trigger: &PgTrigger) -> bool {
-        let mut has_change = self.entry_sql.operation != Operation::Update;
-        if !has_change {
-            each_changed_row(trigger, &self.stored, |row| {
-                has_change =
-                    has_change || (0..self.stored.len()).any(|place| row.is_changed(place));
-            });
-        }
-        has_change
-    }
-
     /// Passes the inputs of each changed row to `take`, with the size of its largest image. Skips
     /// updated rows in which no audited column changed. If `is_retention`, a retention policy is
-    /// removing values, and the images omit them.
+    /// removing values, and the images omit them. `take` can end the iteration.
     pub fn each(
         &self,
         trigger: &PgTrigger,
         is_retention: bool,
-        mut take: impl FnMut(Vec<DatumWithOid>, usize),
+        mut take: impl FnMut(Vec<DatumWithOid>, usize) -> ControlFlow<()>,
     ) {
         let unfit = LazyCell::new(|| {
             self.probes
@@ -114,7 +103,11 @@ impl RowInputs {
         });
         let is_update = self.entry_sql.operation == Operation::Update;
 
+        let mut has_ended = false;
         each_changed_row(trigger, &self.stored, |row| {
+            if has_ended {
+                return;
+            }
             let changed: Vec<_> = (0..self.stored.len())
                 .map(|place| !is_update || row.is_changed(place))
                 .collect();
@@ -141,7 +134,7 @@ impl RowInputs {
                 }
             });
             let inputs = inputs.collect();
-            take(inputs, largest);
+            has_ended = take(inputs, largest).is_break();
         });
     }
 
