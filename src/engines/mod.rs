@@ -18,9 +18,9 @@ pub mod rollup;
 // that it referenced a person, so that erasing the person still finds the earlier audit entries.
 pub use person::map::migrations::{after_statement, before_statement};
 
-use crate::attachment::listing::{self, ListedAttachment};
 use crate::attachment::daily::DailyCheck;
 use crate::attachment::feature::{Engine, FeatureSpec};
+use crate::attachment::listing::{self, ListedAttachment};
 use crate::attachment::table::Table;
 use crate::attachment::{lost_rules, stored_rules};
 use crate::error::required;

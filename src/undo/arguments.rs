@@ -7,8 +7,8 @@
 //! one name in several schemas, the name means the table in the target's schema, and `schema.table`
 //! means any other.
 
-use super::reading::waiting_entries::WaitingEntries;
 use super::reading::entries;
+use super::reading::waiting_entries::WaitingEntries;
 use crate::attachment::table::Table;
 use crate::engines::audit::entry::EntryOrigin;
 use crate::engines::audit::layout::EntryLayout;

@@ -283,8 +283,14 @@ impl<'a> Decisions<'a> {
             .map(|table| std::mem::take(&mut table.erased))
             .collect();
         let waiting = &self.arguments.waiting;
-        let (referring, reasons) =
-            erased::exclude_writes(writer, undo.layout, &undo.tables, &erased, waiting, conflicts);
+        let (referring, reasons) = erased::exclude_writes(
+            writer,
+            undo.layout,
+            &undo.tables,
+            &erased,
+            waiting,
+            conflicts,
+        );
 
         let survivors = conflicts.take_staying();
         for (index, target) in writer.targets.iter().enumerate() {

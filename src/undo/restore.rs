@@ -4,7 +4,6 @@
 //! its values with *overrides*. [`version::at_entry`] finds the values, and [`UndoWriter`] writes
 //! them. The *live* row is the one in the table now.
 
-use super::reading::{entries, waiting_entries};
 use super::checking::conflicts::Conflicts;
 use super::checking::consent::ConsentCheck;
 use super::checking::derived_consents::DerivedConsents;
@@ -15,6 +14,7 @@ use super::planning::comparison::has_value;
 use super::planning::target::{UndoTarget, WritePurpose};
 use super::planning::write::{self, UndoWrite};
 use super::reading::packed_row::PackedRow;
+use super::reading::{entries, waiting_entries};
 use super::writing::bookkeeping::{self, next_bookkeeping_values};
 use super::writing::writer::{self, UndoWriter};
 use super::{guards, warnings};

@@ -233,7 +233,12 @@ impl<'a> Undo<'a> {
             if arguments.mode == UndoMode::Revert {
                 target.set_reverted();
             }
-            let erased = plan::take_erased(&target, &mut entries, self.named.as_deref(), &arguments.waiting);
+            let erased = plan::take_erased(
+                &target,
+                &mut entries,
+                self.named.as_deref(),
+                &arguments.waiting,
+            );
             let planned = PlannedTable {
                 index,
                 first,

@@ -16,10 +16,10 @@ SELECT test.equal(string_agg(object, ' ' ORDER BY object) FILTER (WHERE hint ~ '
        test.equal(string_agg(object, ' ') FILTER (WHERE hint ~ 'ADD PRIMARY KEY'), 'public.tags')
 FROM test.warnings WHERE check_name = 'audit_new_table';
 
-CREATE VIEW test.keys AS SELECT * FROM test.warnings WHERE check_name = 'audit_erasable';
-SELECT test.equal(count(*), 0, 'warnings about tables that have no people') FROM test.keys;
+CREATE VIEW key_warnings AS SELECT * FROM test.warnings WHERE check_name = 'audit_erasable';
+SELECT test.equal(count(*), 0, 'warnings about tables that have no people') FROM key_warnings;
 SELECT declare_people('subscribers');
-SELECT hint FROM test.keys \gexec
-SELECT test.equal(string_agg(object, ' '), 'public.subscribers.email') FROM test.keys;
-SELECT test.offered(hint, 'accepted') FROM test.keys \gexec
-SELECT test.equal(count(*), 0, 'warnings after accepting the key') FROM test.keys;
+SELECT hint FROM key_warnings \gexec
+SELECT test.equal(string_agg(object, ' '), 'public.subscribers.email') FROM key_warnings;
+SELECT test.offered(hint, 'accepted') FROM key_warnings \gexec
+SELECT test.equal(count(*), 0, 'warnings after accepting the key') FROM key_warnings;

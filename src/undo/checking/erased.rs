@@ -9,7 +9,6 @@
 //! may have deleted the rows on such a path, so their last DELETE entries are read too. The entries of
 //! a deleted person whose erasure is still waiting count as erased.
 
-use crate::undo::reading::waiting_entries::WaitingEntries;
 use super::conflicts::{Conflicts, Resolution};
 use crate::engines::audit::layout::EntryLayout;
 use crate::engines::audit::scope::{ListedTable, table_index_of_entry};
@@ -23,6 +22,7 @@ use crate::undo::planning::target::UndoTarget;
 use crate::undo::planning::write::{UndoWrite, by_table};
 use crate::undo::reading::entries;
 use crate::undo::reading::packed_row::PackedRow;
+use crate::undo::reading::waiting_entries::WaitingEntries;
 use crate::undo::writing::constraints::TargetForeignKey;
 use crate::undo::writing::writer::UndoWriter;
 use pgrx::pg_sys::Oid;
@@ -73,7 +73,9 @@ pub fn exclude_writes(
     }
     let losses = propagate_loss(writer, &mut deleted);
     let mut is_lost = losses.iter().map(Option::is_some);
-    let excluded = writer.writes.extract_if(.., |_| is_lost.next() == Some(true));
+    let excluded = writer
+        .writes
+        .extract_if(.., |_| is_lost.next() == Some(true));
     (excluded.collect(), losses.into_iter().flatten().collect())
 }
 
@@ -263,7 +265,9 @@ fn read_deleted_rows(
             {
                 one.loss = match entry.old {
                     None => Some(StayReason::Erased),
-                    Some(_) => waiting.contains(&entry.id).then_some(StayReason::ErasureWaiting),
+                    Some(_) => waiting
+                        .contains(&entry.id)
+                        .then_some(StayReason::ErasureWaiting),
                 };
                 let moment = tables[index].timeline().date(&layout.log, entry.moment);
                 let old = tables[index].with_current_names(entry.old.unwrap_or_default(), moment);
@@ -300,7 +304,9 @@ fn propagate_loss(writer: &UndoWriter, deleted: &mut [DeletedRow]) -> Vec<Option
         Some((targets[write.table].table.oid, write.wanted.clone(), reason))
     };
     let with_losses = writes.iter().zip(&losses);
-    let mut lost: Vec<_> = with_losses.filter_map(|(write, loss)| inserted(write, *loss)).collect();
+    let mut lost: Vec<_> = with_losses
+        .filter_map(|(write, loss)| inserted(write, *loss))
+        .collect();
     for one in deleted.iter() {
         lost.extend(one.loss.map(|reason| (one.table, one.row.clone(), reason)));
     }
@@ -311,7 +317,8 @@ fn propagate_loss(writer: &UndoWriter, deleted: &mut [DeletedRow]) -> Vec<Option
         let level = std::mem::take(&mut lost);
         let lost_of = |table: Oid, columns: &[String]| -> HashMap<PackedRow, StayReason> {
             let own = level.iter().filter(|(other, ..)| *other == table);
-            own.map(|(_, row, reason)| (row.project(columns), *reason)).collect()
+            own.map(|(_, row, reason)| (row.project(columns), *reason))
+                .collect()
         };
 
         let lost_keys: Vec<_> = targets

@@ -26,7 +26,7 @@ pub mod interim_references;
 pub mod keep_later;
 pub mod keyless;
 pub mod live_rows;
-pub pub mod new_children;
+pub mod new_children;
 pub mod orphans;
 pub mod restored_consents;
 pub mod staying;

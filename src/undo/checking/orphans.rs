@@ -86,7 +86,9 @@ pub fn find(writer: &UndoWriter, writes: &[UndoWrite], log: Oid) -> Vec<Orphan> 
 /// then reinserted a deleted person's post with NULL in `posts.author_id`, the erasure would no
 /// longer recognize the post as theirs, and its text would remain for good.
 fn has_deferred_erasures(log: Oid) -> bool {
-    audit::is_on_hold(&Log::open(log)) || waiting::is_any_overdue() || postponed::due().contains(&log)
+    audit::is_on_hold(&Log::open(log))
+        || waiting::is_any_overdue()
+        || postponed::due().contains(&log)
 }
 
 /// Explains that the row which `write` would reference through `key` does not exist.

@@ -5,9 +5,8 @@
 //! after the change. A *write* is the INSERT, UPDATE or DELETE that reverts one row. An *erasure*
 //! removes a person's images from the log, and replaces their id with a pseudonym.
 
-use super::stay::StayReason;
-use crate::undo::reading::waiting_entries::WaitingEntries;
 use super::net_change::{self, NetChange, Tallies};
+use super::stay::StayReason;
 use super::target::UndoTarget;
 use super::write::{self, UndoWrite};
 use crate::engines::audit::scope::ListedTable;
@@ -15,6 +14,7 @@ use crate::engines::audit::{Operation, Source, has_pseudonym};
 use crate::error::{self, undo as errors};
 use crate::undo::reading::entries::UndoEntry;
 use crate::undo::reading::packed_row::PackedRow;
+use crate::undo::reading::waiting_entries::WaitingEntries;
 use crate::undo::warnings::SentWarnings;
 use crate::undo::writing::bookkeeping;
 use pgrx::pg_sys;
@@ -98,7 +98,11 @@ pub fn take_erased(
         if position == rows.len() {
             let is_known = !key.iter().any(|(_, value)| has_pseudonym(value));
             let key = if is_known { key } else { PackedRow::default() };
-            rows.push(ErasedRow { key, operation, reason });
+            rows.push(ErasedRow {
+                key,
+                operation,
+                reason,
+            });
         } else if rows[position].operation == Operation::Update {
             rows[position].operation = operation;
         }

@@ -41,7 +41,7 @@ impl StayReason {
             StayReason::ParentMissing => "parent missing",
             StayReason::CheckViolated => "check violated",
             StayReason::Erased => "erased",
- StayReason::ErasureWaiting => "erasure waiting",
+            StayReason::ErasureWaiting => "erasure waiting",
             StayReason::Consent => "consent",
             StayReason::Person => "person",
             StayReason::Unaudited => "not audited",

@@ -6,7 +6,6 @@
 //! [`responsible`] finds the entries that a revert reports as being in its way.
 //! [`waiting_entries`] finds those that count as erased, because their person was deleted.
 
-pub mod waiting_entries;
 pub mod activity;
 pub mod already_undone;
 pub mod entries;
@@ -14,3 +13,4 @@ pub mod later_entries;
 pub mod log_tables;
 pub mod packed_row;
 pub mod responsible;
+pub mod waiting_entries;

@@ -6,14 +6,14 @@
 //! Her entries are usable only by an undo that restores her too, which cancels her erasure.
 
 use super::packed_row::PackedRow;
-use crate::undo::planning::target::UndoTarget;
 use super::{entries, log_tables};
+use crate::engines::audit::Operation;
 use crate::engines::audit::layout::EntryLayout;
 use crate::engines::audit::scope::table_index_of_entry;
 use crate::engines::audit::waiting::{self, WaitingPerson};
-use crate::engines::audit::Operation;
 use crate::engines::person::erasure::preview;
 use crate::pg::query::Snapshot;
+use crate::undo::planning::target::UndoTarget;
 use pgrx::pg_sys::Oid;
 use std::cell::RefCell;
 use std::collections::{HashMap, HashSet};
@@ -39,10 +39,16 @@ impl WaitingEntries {
         }
 
         let tables = log_tables::all(&layout.log);
-        let by_key: HashMap<_, _> = people.iter().map(|one| ((one.people, &one.id), one)).collect();
+        let by_key: HashMap<_, _> = people
+            .iter()
+            .map(|one| ((one.people, &one.id), one))
+            .collect();
         let mut changed = HashSet::new();
         let mut deletions = HashSet::new();
-        for entry in entry_ids.iter().flat_map(|id| entries::of_transaction(layout, id)) {
+        for entry in entry_ids
+            .iter()
+            .flat_map(|id| entries::of_transaction(layout, id))
+        {
             if entry.operation != Operation::Insert
                 && let Some(key) = &entry.key
                 && let Some(index) = table_index_of_entry(&tables, &entry.origin)
@@ -56,7 +62,8 @@ impl WaitingEntries {
             }
         }
 
-        let returning = people.extract_if(.., |one| changed.contains(&(one.people, one.id.clone())));
+        let returning =
+            people.extract_if(.., |one| changed.contains(&(one.people, one.id.clone())));
         let found = WaitingEntries {
             log: layout.log.table,
             ids: RefCell::default(),
@@ -102,10 +109,17 @@ impl WaitingEntries {
 
 /// Checks whether `restore_row` must not use the entry for the row `key`. It may use that of a
 /// waiting person's own row.
-pub fn blocks_restore(layout: &EntryLayout, entry_id: &str, target: &UndoTarget, key: &PackedRow) -> bool {
+pub fn blocks_restore(
+    layout: &EntryLayout,
+    entry_id: &str,
+    target: &UndoTarget,
+    key: &PackedRow,
+) -> bool {
     let mut people = deleted_since(layout, Some(entry_id));
     people.retain(|one| !target.relatives.contains(&one.people) || one.id != target.key_text(key));
-    Snapshot::Latest.run(|| preview::entries_of(&people, layout.log.table)).contains(entry_id)
+    Snapshot::Latest
+        .run(|| preview::entries_of(&people, layout.log.table))
+        .contains(entry_id)
 }
 
 fn identity(person: &WaitingPerson) -> (Oid, &str, i64) {

@@ -6,12 +6,12 @@ CREATE TABLE activity (id serial PRIMARY KEY, actor_type varchar(30), actor_id i
 SELECT audit_tables(), declare_people('shop_users');
 INSERT INTO shop_users VALUES (1), (2);
 SELECT declare_rows('activity', 'actor_id', 'own');
-CREATE VIEW test.exported AS SELECT count(*) FROM export_person_of('shop_users', '1') WHERE table_name = 'public.activity';
-CREATE VIEW test.unmet AS SELECT * FROM status() WHERE check_name = 'personal_data' AND level <> 'ok';
-SELECT test.equal(count(*), 0, 'warnings about an empty table') FROM test.unmet;
+CREATE VIEW exported AS SELECT count(*) FROM export_person_of('shop_users', '1') WHERE table_name = 'public.activity';
+CREATE VIEW unmet AS SELECT * FROM status() WHERE check_name = 'personal_data' AND level <> 'ok';
+SELECT test.equal(count(*), 0, 'warnings about an empty table') FROM unmet;
 
 INSERT INTO activity (actor_type, actor_id) SELECT unnest('{ShopUser,shop_user,SHOP_USERS,Shop::User,User,robot}'::text[]), 1;
-SELECT test.equal((TABLE test.exported), 4, 'exported rows'), test.equal(count(*), 0, 'warnings') FROM test.unmet;
+SELECT test.equal((TABLE exported), 4, 'exported rows'), test.equal(count(*), 0, 'warnings') FROM unmet;
 DELETE FROM activity;
 DELETE FROM shop_users WHERE id = 1;
 SELECT test.equal(string_agg(DISTINCT key, ','), '5,6', 'rows whose entries keep values') FROM audit_feed('activity') WHERE changes IS NOT NULL;
@@ -21,25 +21,25 @@ INSERT INTO shop_users VALUES (1);
 INSERT INTO activity (actor_type, actor_id) VALUES ('member', 1), ('robot', 1);
 SELECT declare_rows('activity', 'actor_id', 'no');
 SELECT declare_rows('activity', 'actor_id', 'shared');
-SELECT test.holds(min(detail) ~ $$actor_type has the values 'member', 'robot'$$, min(detail)) FROM test.unmet;
-SELECT hint FROM test.unmet \gexec
-SELECT test.equal((TABLE test.exported), 0, 'exported rows'), test.equal(count(*), 1, 'warnings after the hint') FROM test.unmet;
+SELECT test.holds(min(detail) ~ $$actor_type has the values 'member', 'robot'$$, min(detail)) FROM unmet;
+SELECT hint FROM unmet \gexec
+SELECT test.equal((TABLE exported), 0, 'exported rows'), test.equal(count(*), 1, 'warnings after the hint') FROM unmet;
 BEGIN;
-SELECT substring(hint FROM 'condition is right: (.*?)\*/') FROM test.unmet \gexec
-SELECT test.equal((TABLE test.exported), 0, 'exported rows'), test.equal(count(*), 0, 'warnings after accepting') FROM test.unmet;
+SELECT substring(hint FROM 'condition is right: (.*?)\*/') FROM unmet \gexec
+SELECT test.equal((TABLE exported), 0, 'exported rows'), test.equal(count(*), 0, 'warnings after accepting') FROM unmet;
 ROLLBACK;
-SELECT substring(hint FROM $$'member' means a person: (.*?)\*/$$) FROM test.unmet \gexec
-SELECT test.equal((TABLE test.exported), 1, 'exported rows'), test.equal(count(*), 0, 'warnings after the choice') FROM test.unmet;
+SELECT substring(hint FROM $$'member' means a person: (.*?)\*/$$) FROM unmet \gexec
+SELECT test.equal((TABLE exported), 1, 'exported rows'), test.equal(count(*), 0, 'warnings after the choice') FROM unmet;
 SELECT test.holds(erasure ~ 'shared', erasure) FROM personal_data() WHERE column_name = 'actor_id';
 
 -- Only maintain() reads a large table to its end.
 SELECT stop_audit_changes('activity');
 DELETE FROM activity;
 INSERT INTO activity (actor_type) SELECT 'robot' FROM generate_series(1, 10000);
-SELECT test.equal(count(*), 0, 'warnings before the daily check') FROM test.unmet;
+SELECT test.equal(count(*), 0, 'warnings before the daily check') FROM unmet;
 CALL maintain();
-SELECT test.equal(count(*), 1, 'warnings after the daily check') FROM test.unmet;
+SELECT test.equal(count(*), 1, 'warnings after the daily check') FROM unmet;
 INSERT INTO activity (actor_type) VALUES ('member');
 UPDATE community_state.daily_check SET checked_at = '-infinity';
 CALL maintain();
-SELECT test.equal(count(*), 0, 'warnings once the last row meets the condition') FROM test.unmet;
+SELECT test.equal(count(*), 0, 'warnings once the last row meets the condition') FROM unmet;

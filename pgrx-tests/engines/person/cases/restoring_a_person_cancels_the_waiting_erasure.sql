@@ -13,7 +13,7 @@ SELECT 'DELETE FROM users WHERE id = ' || id FROM users \gexec
 
 -- A row may lose its key to a deleted shelf, but not the key by which the erasure will find it.
 SELECT undo_changes('books', entry => entry, keep_later => '{books.shelf_id}') FROM audit_feed('books') WHERE key = '1' AND operation = 'DELETE';
-SELECT test.fails(format($$SELECT undo_changes('books', entry => %L, keep_later => '{books.user_id}')$$, entry), '23503')
+SELECT test.fails(format($$SELECT undo_changes('books', entry => %L, keep_later => '{books.user_id}')$$, entry), '55000', 'erasure is waiting')
 FROM audit_feed('books') WHERE key = '2' AND operation = 'DELETE';
 SELECT test.equal(array_agg(id), '{1}') FROM books;
 

@@ -5,7 +5,7 @@
 //! personal columns of the log that no erasure clears, and [`personal_keys`] such primary keys. The
 //! log's option `accepted` dismisses the warning about a role, or about a column's name or values.
 
-pub mod personal_keys;
 pub mod log_columns;
+pub mod personal_keys;
 pub mod readers;
 pub mod secrets;

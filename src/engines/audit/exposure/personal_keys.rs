@@ -23,7 +23,9 @@ pub fn findings(recordings: &[OwnRecording], engines: &[&'static Engine]) -> Vec
             continue;
         };
         let attachments = store::on(engines, &[table.oid]);
-        if attachments.iter().any(|one| one.spec.has_people()) && !accepted::columns(*log, table).contains(&key) {
+        if attachments.iter().any(|one| one.spec.has_people())
+            && !accepted::columns(*log, table).contains(&key)
+        {
             findings.push(finding(table, &key, *log));
         }
     }
@@ -39,9 +41,12 @@ fn personal_key(table: &Table) -> Option<String> {
 
 fn finding(table: &Table, key: &str, log: Oid) -> Finding {
     let name = format!("{}.{}", table.name, quote_ident(key));
-    let detail = "is the primary key of a table of people, so its values stay in the log after an erasure";
+    let detail =
+        "is the primary key of a table of people, so its values stay in the log after an erasure";
     Finding::warning(&name, detail).with_fixes([
         Fix::choice("to keep its values", accepted::call(log, &name)),
-        Fix::advice("Otherwise replace the key by an identity column, and make this column unique."),
+        Fix::advice(
+            "Otherwise replace the key by an identity column, and make this column unique.",
+        ),
     ])
 }

@@ -248,7 +248,10 @@ impl<'a> Discovery<'a> {
                     (ErasureScope::Named, RowStatus::Moved) => !link.is_nullable && is_last(),
                     _ => false,
                 };
-                if should_erase && link.entry.is_shared() && history.end() > self.spares_shared_since {
+                if should_erase
+                    && link.entry.is_shared()
+                    && history.end() > self.spares_shared_since
+                {
                     self.has_spared_rows = true;
                 } else if should_erase {
                     to_erase.push((key.clone(), history_index));

@@ -141,7 +141,10 @@ fn last_search_times(links: &[Link], people: &[ColumnRef]) -> FxHashMap<LinkRefe
         for (link_index, values) in values_by_link.into_iter().enumerate() {
             if people[link_index].table == erasure.people {
                 for value in values {
-                    times.insert((link_index, value), erasure.searched_at.saturating_sub(delay));
+                    times.insert(
+                        (link_index, value),
+                        erasure.searched_at.saturating_sub(delay),
+                    );
                 }
             }
         }

@@ -90,7 +90,9 @@ pub fn has_role_of_person(column: &str) -> bool {
 /// Checks whether a column is named like a person's id, whatever the table of people is called.
 pub fn suggests_a_person(column: &str) -> bool {
     let tables = ["users", "people", "members", "accounts", "customers"];
-    tables.iter().any(|table| refers_to(column, table)) || has_role_of_person(column) || names_a_doer(column)
+    tables.iter().any(|table| refers_to(column, table))
+        || has_role_of_person(column)
+        || names_a_doer(column)
 }
 
 /// Checks whether the name says who did something, as `created_by` and `performedById` do, and

@@ -5,7 +5,6 @@
 //! direct link, and `items.order_id` a link through the parent `orders`, unless these columns were
 //! declared explicitly. Defaults are never stored, so they reflect every migration.
 
-use crate::text::table_name::spells_table;
 use super::case::{Declaration, LinkCase};
 use super::column_names::{only_acts, refers_to};
 use super::foreign_keys::{self, ColumnRef, ForeignKeys};
@@ -16,6 +15,7 @@ use crate::attachment::table::Table;
 use crate::engines::person::spec::{Holds, Id, People};
 use crate::pg::catalog;
 use crate::pg::catalog::constraints::KeyAction;
+use crate::text::table_name::spells_table;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 

@@ -17,8 +17,6 @@ pub mod migrations;
 pub mod people;
 pub mod search;
 
-use std::cell::{LazyCell, OnceCell, RefCell};
-use std::rc::Rc;
 use self::defaults::OptionalKeys;
 use self::foreign_keys::{ColumnRef, ForeignKeys};
 use self::link::Link;
@@ -32,6 +30,8 @@ use crate::pg::context::with_standard_sql;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 use pgrx::{PgRelation, pg_sys};
+use std::cell::{LazyCell, OnceCell, RefCell};
+use std::rc::Rc;
 
 const TRIGGER: &str = "personal_data_";
 

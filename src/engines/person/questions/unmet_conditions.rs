@@ -30,7 +30,9 @@ pub const CHECK: DailyCheck = DailyCheck {
         tables
     },
     run: |table| {
-        let own = declarations().into_iter().filter(|(one, _)| one.oid == table.oid);
+        let own = declarations()
+            .into_iter()
+            .filter(|(one, _)| one.oid == table.oid);
         let conditions = own.filter_map(|(_, entry)| entry.condition);
         let unmet: Vec<_> = conditions
             .filter(|condition| !has_row(table, &table.name.to_string(), condition))
@@ -68,7 +70,9 @@ fn is_unmet(table: &Table, condition: &String) -> bool {
     let count = format!("SELECT count(*) FROM {} t", sample(table));
     match as_owner(table.owner, || query::value::<i64>(&count, &[])) {
         None | Some(0) => false,
-        Some(SAMPLE_ROWS) => CHECK.finding::<Vec<String>>(table).is_some_and(|all| all.contains(condition)),
+        Some(SAMPLE_ROWS) => CHECK
+            .finding::<Vec<String>>(table)
+            .is_some_and(|all| all.contains(condition)),
         Some(_) => true,
     }
 }
@@ -111,7 +115,10 @@ fn finding(table: &Table, entry: &Entry, condition: &str) -> Finding {
             fixes.push(Fix::choice(format!("if {value} means a person"), calls));
         }
     }
-    fixes.push(Fix::choice("if the condition is right", calls(table, entry, condition.to_owned())));
+    fixes.push(Fix::choice(
+        "if the condition is right",
+        calls(table, entry, condition.to_owned()),
+    ));
 
     let object = format!("{}.{}", table.name, quote_ident(&entry.key()));
     Finding::warning(object, detail).with_fixes(fixes)
@@ -120,7 +127,9 @@ fn finding(table: &Table, entry: &Entry, condition: &str) -> Finding {
 /// Returns a column of the condition that is named like `actor_type`. The values of other columns
 /// may be personal, and must not appear in `status()`.
 fn type_column(table: &Table, condition: &str) -> Option<String> {
-    let mut names = columns::all(table.oid).into_iter().map(|column| column.name);
+    let mut names = columns::all(table.oid)
+        .into_iter()
+        .map(|column| column.name);
     names.find(|name| {
         let last = words(name).pop().unwrap_or_default();
         ["type", "kind", "class", "model"].contains(&last.as_str()) && condition.contains(name)

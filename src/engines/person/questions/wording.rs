@@ -4,7 +4,6 @@
 //!
 //! A *link* is a column that leads to a person, whose export and audit log erasure follow it.
 
-use crate::text::table_name;
 use super::line::{Offer, OfferKind};
 use super::mentions::CopiedColumns;
 use crate::attachment::feature::Engine;
@@ -19,6 +18,7 @@ use crate::engines::person::map::former;
 use crate::engines::person::map::link::{Link, Withheld};
 use crate::engines::person::spec::Holds;
 use crate::pg::catalog::{columns, quote_ident, quote_literal};
+use crate::text::table_name;
 use pgrx::pg_sys::Oid;
 
 const IS_OWN: &str = "if the rows are the person's";
@@ -246,7 +246,9 @@ pub(super) fn type_condition(link: &Link, people: &[Oid]) -> Option<String> {
         .flat_map(|table| table_name::spellings(&table.name.relation))
         .map(|value| quote_literal(&value))
         .reduce(|all, one| format!("{all}, {one}"))?;
-    Some(format!("translate(lower({column}::text), '_:- .', '') IN ({values})"))
+    Some(format!(
+        "translate(lower({column}::text), '_:- .', '') IN ({values})"
+    ))
 }
 
 /// Describes the [`type_condition`] by its usual value, as in `owner_type = 'User'`.

@@ -80,7 +80,7 @@ pub fn all() -> Vec<WaitingPerson> {
             id: row.required(2),
             due_at: row.required(3),
             is_due: row.required(4),
- deleted_at: row.required::<TimestampWithTimeZone>(5).into_inner(),
+            deleted_at: row.required::<TimestampWithTimeZone>(5).into_inner(),
         })
     };
     state::as_owner_of(TABLE, read).unwrap_or_default()
