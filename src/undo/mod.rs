@@ -184,3 +184,9 @@ fn restore_row(
     };
     JsonbText(restore::restore(&request))
 }
+
+extension_sql_file!(
+    "../../sql/extension/undo.sql",
+    name = "undo_comments",
+    requires = [revert_changes, undo_transaction, undo_changes, restore_row]
+);

@@ -385,7 +385,7 @@ extension_sql_file!(
         erase_audit_actor,
         history::audit_history,
         history::audit_row_at,
-        history::erase_audit_record,
+        erase_audit_record,
         verify_audit,
         audit_checkpoint,
         erase_audit_subject,
@@ -426,9 +426,4 @@ extension_sql_file!(
     "../../../sql/extension/audit_tables.sql",
     name = "audit_tables_comments",
     requires = [audit_tables, history::audit_feed]
-);
-extension_sql_file!(
-    "../../../sql/extension/undo.sql",
-    name = "undo_comments",
-    requires = [revert_changes, undo_transaction, undo_changes, restore_row]
 );
