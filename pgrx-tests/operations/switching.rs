@@ -5,7 +5,7 @@ use crate::claims::support::cluster::{Cluster, Database, sqlstate};
 use crate::claims::support::pages::blocks;
 
 const RUNBOOK: &str = include_str!("../../docs/runbook.md");
-const MODULES: &str = include_str!("../../docs/modules/overview.md");
+const UNINSTALLING: &str = include_str!("../../docs/uninstall.md");
 
 const APPLICATION: &str = r#"
 SET community_core.modules = 'none'; CREATE EXTENSION community_core; SET search_path = public, community_core;
@@ -68,7 +68,7 @@ fn the_rules_can_be_switched_off_without_the_library_and_on_again() {
 #[test]
 fn no_rule_stays_after_everything_is_removed() {
     let database = Database::after(Cluster::shared(), APPLICATION);
-    run_block(&database, MODULES, "## Uninstall the extension", 0);
+    run_block(&database, UNINSTALLING, "## Remove the extension", 0);
     let mut client = database.connect();
     run(
         &mut client,
