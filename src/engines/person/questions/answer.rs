@@ -21,6 +21,7 @@ use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::query;
 use crate::pg::trees::expression::Expression;
 use pgrx::pg_sys::Oid;
+use std::cell::LazyCell;
 
 const TABLES_IN_SAME_SCHEMA: &str = "
 SELECT c.oid FROM pg_class own JOIN pg_class c USING (relnamespace)
@@ -119,13 +120,14 @@ impl AnsweredTable {
     }
 
     fn answer_column(&self, column: &ColumnRef, answer: Answer) {
-        let links = map::links_without(column);
-        let default = links
-            .iter()
-            .find(|link| link.column == *column && is_followed_default(link));
+        // Building the map is slow in a large schema, and a key to a parent needs it only for `no`.
+        let default = LazyCell::new(|| {
+            let mut links = map::links_without(column).into_iter();
+            links.find(|link| link.column == *column && is_followed_default(link))
+        });
 
         let mut entry = match answer {
-            Answer::No => self.not_exporting(column, default),
+            Answer::No => self.not_exporting(column, default.as_ref()),
             Answer::Own | Answer::Shared => {
                 self.remove_nobody(|old| old.answer.is_some());
                 self.exporting(column, answer)
@@ -138,7 +140,7 @@ impl AnsweredTable {
             own.retain(|role| !roles.contains(role));
             own.extend(roles);
         }
-        let has_own_line = default.is_none() && self.holds(column) == Holds::Person;
+        let has_own_line = self.holds(column) == Holds::Person && default.is_none();
         declare(column.table, entry);
 
         if !has_own_line {
