@@ -65,6 +65,7 @@
 //! - A copy locks the key of each changed thread and each new link, before any parent row.
 //! - Under REPEATABLE READ, a value that was recomputed from the child table is checked against the
 //!   latest snapshot, and a difference raises 40001. Adding to a count or sum needs no such check.
+//!   An old snapshot can also have two parents with one key ([`repair::recount`]).
 //! - Creating or dropping a rollup locks both tables against writers ([`setup::attach`]).
 
 mod feature;

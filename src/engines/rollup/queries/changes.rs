@@ -166,6 +166,19 @@ impl Delta<'_> {
         format!("{hashes} WHERE NOT EXISTS (SELECT {all} WHERE {refers})")
     }
 
+    /// Returns a query for the keys in `d` that have two parent rows in the snapshot. Returns
+    /// `None` if two rows do no harm: a plain addition fails when it updates the deleted row, and
+    /// [`Delta::wrong`] finds a wrong `max` or copy, unless the table is its own parent.
+    pub fn duplicates(self) -> Option<String> {
+        let group = self.0;
+        let is_checked =
+            group.parent_oid != group.child_oid && !group.has(|method| *method != Method::Reread);
+        if group.is_copy || group.only_adds() || is_checked {
+            return None;
+        }
+        Some(group.duplicates(&self.changes(), &self.refers_to("d")))
+    }
+
     /// Returns the UPDATE that applies the changes. The parent rows must already be locked.
     pub fn apply(self) -> String {
         let group = self.0;

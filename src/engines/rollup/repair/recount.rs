@@ -6,10 +6,12 @@
 //! affected parents instead of adding to them.
 
 use crate::engines::rollup::queries::group::Group;
+use crate::engines::rollup::queries::rollup_sql::Method;
+use crate::engines::rollup::write::levels::buffer_for;
 use crate::error::{self, rollup as errors};
 use crate::pg::context::{message_start, with_settings};
 use crate::pg::query::{Connection, Statement, Unpinned, snapshot};
-use crate::pg::transaction::{self};
+use crate::pg::transaction::{self, row_buffer::BufferKey};
 use pgrx::prelude::*;
 use std::cell::RefCell;
 
@@ -83,16 +85,54 @@ pub fn require_latest_after_write(
 
 /// Under REPEATABLE READ, raises 40001 if the query `wrong` finds wrong parent rows in the latest
 /// snapshot, because child rows were committed that this transaction does not see.
-///
-/// There is no error if the transaction's own snapshot shows equally many. If a table is its own
-/// parent, as when folders sum their subfolders' sizes, a folder is wrong in both snapshots until
-/// the changes of its subfolders have been applied.
 pub fn require_latest(connection: &Connection, group: &Group, wrong: impl FnOnce() -> String) {
-    if snapshot::is_repeatable_read() {
-        let wrong = wrong();
-        let latest = connection.execute_unpinned_on_latest(&wrong, &[]);
-        if latest > 0 && latest != connection.execute(&Statement::new(wrong, &[]).unpinned(), &[]) {
-            error::raise(errors::children_are_newer(&group.child));
-        }
+    if !snapshot::is_repeatable_read() {
+        return;
+    }
+
+    let wrong = wrong();
+    let latest = connection.execute_unpinned_on_latest(&wrong, &[]);
+    if latest == 0 {
+        return;
+    }
+
+    // Rows that are also wrong in our own snapshot do not indicate a concurrent write.
+    if may_leave_wrong_rows(group)
+        && latest == connection.execute(&Statement::new(wrong, &[]).unpinned(), &[])
+    {
+        return;
+    }
+    error::raise(errors::children_are_newer(&group.child));
+}
+
+/// Returns true if a parent can differ from a recount after its update, even without a concurrent
+/// write. Raising 40001 would then make every retry fail too.
+///
+/// If folders sum their subfolders' sizes, a folder is wrong until the changes of its subfolders
+/// have been applied. The same holds if a trigger on the parent has written further child rows.
+/// `count(DISTINCT x)` is updated incrementally, so it keeps the error of a bulk load.
+pub fn may_leave_wrong_rows(group: &Group) -> bool {
+    let key = BufferKey {
+        table: group.child_oid,
+        target: group.parent_oid,
+    };
+    group.parent_oid == group.child_oid
+        || buffer_for(group.at_commit).pending_keys().contains(&key)
+        || group.has(|method| matches!(method, Method::Distinct(_)))
+}
+
+/// Raises 40001 if the query `duplicates` finds a key for which the snapshot has two parent rows.
+///
+/// Under REPEATABLE READ, the snapshot keeps post 7 after another transaction has deleted it, and
+/// this transaction can insert a second post 7. PostgreSQL ends a join on a unique key at the first
+/// match, so an UPDATE can skip the new post, or add to the values of the deleted one.
+pub fn require_one_row_per_key(
+    connection: &Connection,
+    group: &Group,
+    duplicates: &Statement,
+    rows: i64,
+) {
+    if connection.execute(duplicates.sized(rows), &[]) > 0 {
+        error::raise(errors::parent_was_deleted(&group.parent));
     }
 }
