@@ -43,7 +43,21 @@ pub fn groups(spec: &Rollups, child: &PgRelation) -> Vec<Group> {
     let mut sorted: Vec<_> = rollups.iter().collect();
     sorted.sort_by_cached_key(grouping_key);
     let same = sorted.chunk_by(|a, b| grouping_key(a) == grouping_key(b));
-    same.map(|rollups| resolve_group(rollups, child)).collect()
+    let mut groups: Vec<_> = same.map(|rollups| resolve_group(rollups, child)).collect();
+    for i in 0..groups.len() {
+        groups[i].reads_intermediate_values = reads_intermediate_values(&groups[i], &groups);
+    }
+    groups
+}
+
+fn reads_intermediate_values(reader: &Group, all: &[Group]) -> bool {
+    let is_own_parent = |group: &Group| group.parent_oid == group.child_oid;
+    let feeds_reader = |writer: &Group| {
+        is_own_parent(writer)
+            && (writer.is_copy || reader.is_copy)
+            && writer.writes.iter().any(|one| reader.reads.contains(one))
+    };
+    is_own_parent(reader) && all.iter().any(feeds_reader)
 }
 
 fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
@@ -99,6 +113,7 @@ fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
         is_copy,
         ignores_inserts: is_copy
             && enforced_index(parent.oid(), table, &first.reversed_key()).is_some(),
+        reads_intermediate_values: false,
         is_indexed: resolved.iter().all(is_served),
         identity: identity(&parent, &keys),
         extremes: extreme::all(rollups, &resolved, child, &parent),

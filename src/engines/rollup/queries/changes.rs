@@ -92,7 +92,8 @@ impl Delta<'_> {
         format!("FROM {rows} AS t WHERE {counts}")
     }
 
-    /// Returns the subquery `d`. It excludes keys whose changes cancel out.
+    /// Returns the subquery `d`. It excludes keys whose changes cancel out, unless the group has
+    /// [`Group::reads_intermediate_values`].
     fn changes(self) -> String {
         let group = self.0;
         let amounts: Vec<_> = (0..group.rollups.len())
@@ -120,9 +121,13 @@ impl Delta<'_> {
         let sums = each(&amounts, ", ", |_, (name, _)| {
             format!("COALESCE({sum}(t.{name}), 0) AS {name}")
         });
-        let any = each(&amounts, " OR ", |_, (name, _)| {
-            format!("{sum}(t.{name}) <> 0")
-        });
+        let any = if group.reads_intermediate_values {
+            "true".to_owned()
+        } else {
+            each(&amounts, " OR ", |_, (name, _)| {
+                format!("{sum}(t.{name}) <> 0")
+            })
+        };
 
         format!("(SELECT {keys}, {sums} FROM ({parts}) AS t {grouped} {any}) AS d")
     }
