@@ -70,7 +70,7 @@ Arguments:
   unique foreign key to the columns that `child_key` references is used instead. The call warns if there is none.
   To copy a value from a referenced row, pass that row's table as the child, and both keys. `parent_key` need not be unique
   for `min`, `max`, `first` and `last`, if `child_key` is unique, and the parent has a primary key that is not deferrable
-  and excludes the column.
+  and excludes the column. Such a copy compares the keys under the collation of `child_key`.
 - filter: A condition on the child's columns. Only matching rows are included. NULL includes all rows. If the
   aggregate has FILTER too, a row must match both conditions.
 - protect: Ignore any value that an INSERT or UPDATE assigns to the column, even from the owner. Foreign key actions

@@ -68,6 +68,7 @@
 //!   An old snapshot can also have two parents with one key ([`repair::recount`]).
 //! - Creating or dropping a rollup locks both tables against writers ([`setup::attach`]).
 
+mod collations;
 mod feature;
 mod plan;
 pub mod queries;

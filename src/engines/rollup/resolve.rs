@@ -5,6 +5,7 @@
 //! Callers must run this as the tables' owner, because parsing an expression can run the owner's
 //! code.
 
+use super::collations::{self, references_by_other_collation};
 use super::queries::child_query::{ChildScan, Comparison};
 use super::queries::group::{Group, KeyColumns, ParentIdentityColumn};
 use super::queries::rollup_sql::{Method, RollupSql};
@@ -18,7 +19,7 @@ use crate::pg::catalog::defaults;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, Column, qualified_name, quote_ident};
 use crate::pg::catalog::{columns, constraints, operators};
-use crate::pg::query::{self, Snapshot};
+use crate::pg::query::Snapshot;
 use crate::pg::trees::expression::{Expression, with_explicit_casts};
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
@@ -68,9 +69,12 @@ fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
     };
     let parent = catalog::open(parent);
 
+    let is_copy = rollups
+        .iter()
+        .all(|one| is_copy(one, child.oid(), parent.oid()));
     let keys = first.key.iter();
     let keys: Vec<_> = keys
-        .map(|(reference, key)| self::resolve_key(child, reference, &parent, key))
+        .map(|(reference, key)| self::resolve_key(child, reference, &parent, key, is_copy))
         .collect();
 
     let mut reads: Vec<_> = first
@@ -99,8 +103,6 @@ fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
         compares_alike && Snapshot::Latest.run(|| own.iter().all(has))
     };
 
-    let is_copy = rollups.iter().all(|one| is_copy(one, parent.oid()));
-
     Group {
         find_key_index: Box::new(has_key_index),
         key_index: OnceCell::new(),
@@ -126,7 +128,7 @@ fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
 
 /// Checks whether several parent rows can have the same key, as when each row of `taggings` copies
 /// a value from the row of `threads` that it references. Their primary key then tells them apart.
-pub fn is_copy(rollup: &Rollup, parent: Oid) -> bool {
+pub fn is_copy(rollup: &Rollup, child: Oid, parent: Oid) -> bool {
     if !rollup.kind.selects_one_row() {
         return false;
     }
@@ -135,9 +137,13 @@ pub fn is_copy(rollup: &Rollup, parent: Oid) -> bool {
     // query for the other unique keys.
     let key: BTreeSet<_> = rollup.key.iter().map(|(_, key)| key.clone()).collect();
     let identity: BTreeSet<_> = primary_key(parent).into_iter().collect();
-    !identity.is_empty()
-        && key != identity
-        && !Table::existing(parent).unique_keys(None).contains(&key)
+    if identity.is_empty() {
+        return false;
+    }
+    if !identity.contains(&rollup.column) && references_by_other_collation(rollup, child, parent) {
+        return true;
+    }
+    key != identity && !Table::existing(parent).unique_keys(None).contains(&key)
 }
 
 pub fn primary_key(table: Oid) -> Vec<String> {
@@ -165,7 +171,13 @@ fn identity(parent: &PgRelation, keys: &[KeyColumns]) -> Vec<ParentIdentityColum
     identity.collect()
 }
 
-fn resolve_key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &str) -> KeyColumns {
+fn resolve_key(
+    child: &PgRelation,
+    reference: &str,
+    parent: &PgRelation,
+    key: &str,
+    is_copy: bool,
+) -> KeyColumns {
     let key = column(parent, key, child);
     let reference = column(child, reference, child);
     let equal = |a: &Column, b: &Column| {
@@ -180,13 +192,7 @@ fn resolve_key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &s
         })
     };
 
-    // Compare and group child keys under the parent's collation. If that ignores case, the children
-    // of `'Ada'` and `'ada'` belong to one parent.
-    let collation = if key.collation == reference.collation {
-        String::new()
-    } else {
-        collate(key.collation)
-    };
+    let (parent_collation, child_collation) = collations::clauses(&key, &reference, is_copy);
     let hash = |column: &Column| match catalog::base_type(column.type_oid) {
         base if INTEGERS.contains(&base) => pg_sys::INT8OID,
         pg_sys::VARCHAROID => pg_sys::TEXTOID,
@@ -195,7 +201,8 @@ fn resolve_key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &s
 
     KeyColumns {
         parent: quote_ident(&key.name),
-        child: quote_ident(&reference.name) + &collation,
+        parent_collation,
+        child: quote_ident(&reference.name) + &child_collation,
         equals: equal(&key, &reference),
         parents_equal: equal(&key, &key),
         children_equal: equal(&reference, &reference),
@@ -204,15 +211,6 @@ fn resolve_key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &s
         parent_column: key,
         child_column: reference,
     }
-}
-
-/// Returns the COLLATE clause, unless the type has no collation.
-pub fn collate(collation: Oid) -> String {
-    if collation == pg_sys::InvalidOid {
-        return String::new();
-    }
-    let name = query::values::<String>("SELECT $1::regcollation::text", &[collation.into()]);
-    format!(" COLLATE {}", name.concat())
 }
 
 /// Builds the SQL fragments for one rollup, and appends to `reads` the child columns that the
@@ -354,7 +352,7 @@ fn comparison(key: &KeyColumns) -> Comparison {
     let parent = &key.parent_column;
     let child = &key.child_column;
     Comparison {
-        known: format!("p.{}", key.parent),
+        known: key.of_parent(),
         child: format!("t.{}", key.child),
         equals: key.equals.clone(),
         types: (parent.collation == child.collation).then_some((parent.type_oid, child.type_oid)),

@@ -8,7 +8,7 @@
 
 use super::group::{Group, each};
 use super::rollup_sql::{Method, RollupSql};
-use crate::engines::rollup::resolve::collate;
+use crate::engines::rollup::collations::collate;
 use crate::engines::rollup::spec::RollupKind;
 use crate::engines::rollup::write::extreme::Extreme;
 use crate::pg::catalog::{Column, quote_ident};

@@ -48,7 +48,7 @@ pub fn warn_of_missing_index(rollup: &Rollup, child: Oid, parent: Oid) {
         key: rollup.reversed_key(),
         ..Rollup::default()
     };
-    let (search, table) = if is_copy(rollup, parent) {
+    let (search, table) = if is_copy(rollup, child, parent) {
         (&count_of_links, open(parent))
     } else {
         (rollup, open(child))

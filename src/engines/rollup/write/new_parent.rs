@@ -216,7 +216,7 @@ impl ChildRollups {
         key_names.sort_by(Ord::cmp);
         key_names.dedup();
 
-        let identity = if rollups.iter().any(|one| is_copy(one, parent.oid())) {
+        let identity = if rollups.iter().any(|one| is_copy(one, child, parent.oid())) {
             primary_key(parent.oid())
         } else {
             Vec::new()
