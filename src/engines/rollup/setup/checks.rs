@@ -5,7 +5,7 @@ use super::other_table;
 use crate::attachment::names::parse_expression;
 use crate::attachment::problem::{ProblemCollector, are_comparable};
 use crate::attachment::table::{Table, TableColumn};
-use crate::engines::rollup::resolve::primary_key;
+use crate::engines::rollup::resolve::{INTEGERS, is_copy, primary_key};
 use crate::engines::rollup::spec::{PARENT, PROTECT, Rollup, RollupKind};
 use crate::error::rollup as errors;
 use crate::pg::catalog::columns;
@@ -206,7 +206,27 @@ fn check_key(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) -> O
     for (reference, key) in &rollup.key {
         let reference = check.table.column(reference)?;
         let key = parent.column(key)?;
-        if !are_comparable(&key, &reference) {
+        if are_comparable(&key, &reference) {
+            continue;
+        }
+
+        // In a copy, the parent's column is the one that refers to the other table.
+        let (text, id, argument) = if is_copy(rollup, check.table.oid, parent.oid) {
+            (&key, &reference, "parent_key")
+        } else {
+            (&reference, &key, "child_key")
+        };
+        if let Some(statement) = add_typed_id(text, id) {
+            check.refuse(errors::id_stored_as_text(
+                &text.name,
+                &text.table,
+                &text.type_name,
+                &id.table,
+                &id.type_name,
+                argument,
+                &statement,
+            ));
+        } else {
             let is_list = category(reference.base_type) == "A" && category(key.base_type) != "A";
             let mismatch = if is_list {
                 errors::array_key
@@ -223,6 +243,39 @@ fn check_key(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) -> O
         }
     }
     Some(())
+}
+
+/// Returns the statement that adds a generated column with the type of `id`, for a generic foreign
+/// key that stores ids as `text`. The same column can hold the slugs of other tables, for which a
+/// plain cast would fail, so those become NULL.
+fn add_typed_id(text: &TableColumn, id: &TableColumn) -> Option<String> {
+    if ![pg_sys::TEXTOID, pg_sys::VARCHAROID].contains(&text.base_type) {
+        return None;
+    }
+
+    let column = catalog::quote_ident(&text.name);
+    let (type_name, pattern, value) = if INTEGERS.contains(&id.base_type) {
+        let limit = i64::MAX;
+        let value =
+            format!("CASE WHEN abs({column}::numeric) <= {limit} THEN {column}::bigint END");
+        ("bigint", "^-?[0-9]{1,19}$", value)
+    } else if id.base_type == pg_sys::UUIDOID {
+        (
+            "uuid",
+            "^([0-9a-fA-F]{4}-?){7}[0-9a-fA-F]{4}$",
+            format!("{column}::uuid"),
+        )
+    } else {
+        return None;
+    };
+
+    // Regular expressions reject a nondeterministic collation.
+    Some(format!(
+        "ALTER TABLE {} ADD COLUMN {} {type_name} GENERATED ALWAYS AS \
+         (CASE WHEN {column} COLLATE \"C\" ~ '{pattern}' THEN {value} END) STORED",
+        text.table,
+        catalog::quote_ident(&format!("{}_as_{type_name}", text.name))
+    ))
 }
 
 /// Checks a rollup whose `key` is not unique in the parent. It must copy a value from the one child
