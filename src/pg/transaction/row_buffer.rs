@@ -101,6 +101,12 @@ pub fn is_unused() -> bool {
     BUFFERS.with_borrow(|buffers| buffers.queues.is_empty())
 }
 
+/// Checks whether any feature has buffered rows for `key` that it has not applied yet.
+pub fn is_pending(key: BufferKey) -> bool {
+    let is_it = |queue: &RowQueue| queue.key == key && queue.is_waiting();
+    BUFFERS.with_borrow(|buffers| buffers.queues.iter().any(is_it))
+}
+
 /// Raises 54001 when `round` reaches [`MOST_ROUNDS`]. Applying rows can buffer further rows, so
 /// cyclic data would otherwise loop forever.
 pub fn require_progress(round: usize, table: Oid) {
