@@ -7,11 +7,11 @@
 
 use crate::engines::rollup::queries::group::Group;
 use crate::engines::rollup::queries::rollup_sql::Method;
-use crate::engines::rollup::write::levels::buffer_for;
 use crate::error::{self, rollup as errors};
 use crate::pg::context::{message_start, with_settings};
 use crate::pg::query::{Connection, Statement, Unpinned, snapshot};
-use crate::pg::transaction::{self, row_buffer::BufferKey};
+use crate::pg::transaction;
+use crate::pg::transaction::row_buffer::{self, BufferKey};
 use pgrx::prelude::*;
 use std::cell::RefCell;
 
@@ -117,7 +117,7 @@ pub fn may_leave_wrong_rows(group: &Group) -> bool {
         target: group.parent_oid,
     };
     group.parent_oid == group.child_oid
-        || buffer_for(group.at_commit).pending_keys().contains(&key)
+        || row_buffer::is_pending(key)
         || group.has(|method| matches!(method, Method::Distinct(_)))
 }
 
