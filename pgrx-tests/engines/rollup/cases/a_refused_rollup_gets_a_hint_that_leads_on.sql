@@ -4,7 +4,7 @@ SET search_path = public, community_core;
 CREATE TABLE threads (id int PRIMARY KEY, deleted_at timestamptz, tags text[], score int);
 CREATE TABLE tags (name text PRIMARY KEY, used int NOT NULL DEFAULT 0);
 CREATE TABLE taggings (id serial PRIMARY KEY, thread_id int REFERENCES threads, tag text REFERENCES tags, "likeCount" int);
-\set copy 'create_rollup\\(''public.taggings'', .*''public.threads'', child_key => ARRAY\\[''id''\\], parent_key => ARRAY\\[''thread_id''\\]\\)'
+\set copy 'create_rollup\\(''public.taggings'', .*''public.threads'', child_key => ARRAY\\[''id''\\], parent_key => ARRAY\\[''thread_id''\\], at_commit => true\\)'
 
 SELECT test.fails(format('SELECT %s', call), '42P01', 'missing FROM-clause entry for table "threads".*' || :'copy' || '.*generated column')
 FROM unnest(ARRAY[$$create_rollup('tags', 'used', 'count(*)', 'taggings', filter => 'threads.deleted_at IS NULL')$$,
@@ -25,3 +25,8 @@ FROM unnest(ARRAY['tags.used', 'public.tags."Used"']) AS name;
 SELECT test.fails(format($$SELECT create_rollup('tags', 'used', %L, 'taggings', filter => %L)$$, aggregate, filter), '42703', 'Write "likeCount" with its double quotes')
 FROM (VALUES ('sum(likeCount)', NULL), ('sum(taggings.likeCount)', NULL), ('count(*)', 'likeCount > 0')) AS calls (aggregate, filter);
 SELECT test.fails($$SELECT create_rollup('tags', 'used', 'sum("likeCount" + missing)', 'taggings')$$, '42703', '^(?!.*double quotes)');
+
+-- The copy gets the timing of the table's other rollups, because mixed timings can deadlock.
+CREATE INDEX ON taggings (thread_id);
+SELECT create_rollup('taggings', 'likeCount', 'max(score)', 'threads', '{id}', '{thread_id}');
+SELECT test.fails($$SELECT create_rollup('tags', 'used', 'sum(threads.score)', 'taggings')$$, '42P01', 'same at_commit.*at_commit => false');

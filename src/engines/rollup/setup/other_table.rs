@@ -2,6 +2,7 @@
 //! with the filter `threads.deleted_at IS NULL`. A second rollup must first copy that value into
 //! the child table.
 
+use crate::engines::rollup::registry;
 use crate::error::{self, rollup as errors};
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::lookup::RelationName;
@@ -12,7 +13,7 @@ use pgrx::PgSqlErrorCode;
 use pgrx::pg_sys::Oid;
 
 const EXAMPLE: &str = "create_rollup('taggings', 'is_live', 'max(deleted_at IS NULL)', 'threads', \
-                       child_key => '{id}', parent_key => '{thread_id}')";
+                       child_key => '{id}', parent_key => '{thread_id}', at_commit => true)";
 
 /// Runs `parse` for the user's `sql` over `child`, and adds a hint to PostgreSQL's error about an
 /// unknown table.
@@ -40,8 +41,12 @@ pub fn copying_call(sql: &str, child: Oid) -> String {
         let literals: Vec<_> = columns.iter().map(|name| quote_literal(name)).collect();
         literals.join(", ")
     };
+    // `at_commit` prevents deadlocks between transactions that add several links, but causes them
+    // if the table has another rollup without it.
+    let others = registry::of_parent(child);
+    let at_commit = others.iter().all(|(_, other)| other.at_commit);
     format!(
-        "create_rollup({}, 'new_column', 'max(expression)', {}, child_key => ARRAY[{}], parent_key => ARRAY[{}])",
+        "create_rollup({}, 'new_column', 'max(expression)', {}, child_key => ARRAY[{}], parent_key => ARRAY[{}], at_commit => {at_commit})",
         literal(child),
         literal(key.referenced),
         list(key.referenced_names()),
