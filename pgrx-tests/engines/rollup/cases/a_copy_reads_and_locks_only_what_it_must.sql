@@ -1,7 +1,9 @@
 -- modules: none
 -- Thread 1 has 2,000 links. The test counts what small writes read, and then interleaves the writes of two sessions.
 \ir ../../../support/race.sql
-\set thread_key 'REFERENCES threads'
+\set id_type int
+\set id_collation ''
+\set thread_key 'int REFERENCES threads'
 \set at_commit false
 \ir ../links.sql
 INSERT INTO tags SELECT generate_series(9, 2008);
