@@ -51,10 +51,13 @@ pub fn groups(spec: &Rollups, child: &PgRelation) -> Vec<Group> {
     groups
 }
 
+/// Computes [`Group::reads_intermediate_values`]. Only groups with the same `at_commit` option are
+/// updated in one batch.
 fn reads_intermediate_values(reader: &Group, all: &[Group]) -> bool {
     let is_own_parent = |group: &Group| group.parent_oid == group.child_oid;
     let feeds_reader = |writer: &Group| {
         is_own_parent(writer)
+            && writer.at_commit == reader.at_commit
             && (writer.is_copy || reader.is_copy)
             && writer.writes.iter().any(|one| reader.reads.contains(one))
     };
