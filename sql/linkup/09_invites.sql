@@ -4,15 +4,15 @@ CREATE OR REPLACE FUNCTION invite_filters(user_id uuid, region_id uuid, present_
 RETURNS jsonb
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+    objections CONSTANT text[] := @private@.objections('join', user_id, present_ids);
 BEGIN
     RETURN (
         SELECT pg_catalog.jsonb_build_object(
             'passed', coalesce(pg_catalog.jsonb_agg(f.name ORDER BY f.place) FILTER (WHERE f.passed), '[]'),
             'failed', coalesce(pg_catalog.jsonb_agg(f.name ORDER BY f.place) FILTER (WHERE NOT f.passed), '[]'))
         FROM (VALUES
-            (1, 'active', EXISTS (
-                SELECT FROM @schema@.users u
-                WHERE u.id = invite_filters.user_id AND u.state = 'active' AND u.deleted_at IS NULL)),
+            (1, 'active', 'active' <> ALL (objections)),
             (2, 'region', EXISTS (
                 SELECT FROM @schema@.region_memberships m
                 WHERE m.user_id = invite_filters.user_id AND m.region_id = invite_filters.region_id
@@ -21,11 +21,8 @@ BEGIN
                 SELECT FROM @schema@.entitlements e
                 WHERE e.user_id = invite_filters.user_id AND e.eligible_to_participate
                   AND e.effective_at <= now() AND (e.expires_at IS NULL OR e.expires_at > now()))),
-            (4, 'not_on_hold', NOT @schema@.is_on_hold(invite_filters.user_id)),
-            (5, 'not_blocked', NOT EXISTS (
-                SELECT FROM @schema@.user_blocks b
-                WHERE (b.blocker_user_id = invite_filters.user_id AND b.blocked_user_id = ANY (present_ids))
-                   OR (b.blocked_user_id = invite_filters.user_id AND b.blocker_user_id = ANY (present_ids))))
+            (4, 'not_on_hold', 'not_on_hold' <> ALL (objections)),
+            (5, 'not_blocked', 'not_blocked' <> ALL (objections))
         ) AS f (place, name, passed));
 END;
 $$;
@@ -36,6 +33,7 @@ Arguments:
 - region_id: The region of the LinkUp.
 - present_ids: The users who already take part, as `present_user_ids` returns them.
 Returns: An object with the lists `passed` and `failed`. The filters are `active`, `region`, `entitled`, `not_on_hold` and `not_blocked`.
+A user without `age_consent`, `terms_consent` or `privacy_consent` fails `active`.
 Errors: None.
 Example:
 -- As the service:

@@ -212,15 +212,12 @@ CREATE OR REPLACE TRIGGER linkup_participants_readmit BEFORE UPDATE OF status ON
 
 CREATE OR REPLACE FUNCTION is_removed(user_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
 BEGIN
-    RETURN EXISTS (SELECT FROM @schema@.users u WHERE u.id = is_removed.user_id AND (u.state = 'suspended' OR u.deleted_at IS NOT NULL))
-        OR EXISTS (SELECT FROM @schema@.safety_holds h WHERE h.user_id = is_removed.user_id AND h.state = 'hard_hold')
-           AND @schema@.is_on_hold(is_removed.user_id);
+    RETURN @private@.objections('stay', user_id) <> '{}';
 END;
 $$;
 COMMENT ON FUNCTION is_removed(uuid) IS
-    'Returns whether a user is suspended, deleted or under a hard hold, and so neither meets people nor exchanges contacts. Stable. For triggers and jobs.';
+    'Returns whether a user is suspended, deleted, under a hard hold or without a required consent, and so neither meets people nor exchanges contacts. Stable. For triggers and jobs.';
 
 CREATE OR REPLACE FUNCTION remove_from_linkups(user_id uuid) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -275,9 +272,14 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION follow_safety() IS
-    'Trigger: a suspension and a hard hold take the user out of the LinkUps that have not taken place.';
+    'Trigger: a suspension, a hard hold and a withdrawn consent take the user out of the LinkUps that have not taken place.';
 CREATE OR REPLACE TRIGGER users_follow_safety AFTER UPDATE OF state ON users
     FOR EACH ROW WHEN (NEW.state = 'suspended' AND OLD.state <> 'suspended')
+    EXECUTE FUNCTION follow_safety();
+CREATE OR REPLACE TRIGGER users_follow_consent
+    AFTER UPDATE OF age_consent, terms_consent, privacy_consent ON users FOR EACH ROW
+    WHEN (OLD.age_consent > NEW.age_consent OR OLD.terms_consent > NEW.terms_consent
+          OR OLD.privacy_consent > NEW.privacy_consent)
     EXECUTE FUNCTION follow_safety();
 CREATE OR REPLACE TRIGGER safety_holds_follow_safety AFTER INSERT OR UPDATE ON safety_holds
     FOR EACH ROW WHEN (NEW.state = 'hard_hold') EXECUTE FUNCTION follow_safety();

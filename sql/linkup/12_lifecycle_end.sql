@@ -58,6 +58,7 @@ BEGIN
     PERFORM @schema@.remove_from_linkups(r.user_id)
     FROM (SELECT c.user_id
           FROM (SELECT u.id FROM @schema@.users u WHERE u.state = 'suspended' OR u.deleted_at IS NOT NULL
+                UNION SELECT u.id FROM @schema@.users u WHERE (u.age_consent AND u.terms_consent AND u.privacy_consent) IS NOT TRUE
                 UNION SELECT h.user_id FROM @schema@.safety_holds h WHERE h.state = 'hard_hold') c (user_id)
           WHERE EXISTS (SELECT FROM @schema@.linkup_participants p JOIN @schema@.linkups l ON l.id = p.linkup_id
                         WHERE p.user_id = c.user_id AND p.status = 'confirmed' AND l.state = 'locked'
@@ -78,8 +79,8 @@ $$;
 COMMENT ON FUNCTION expire_due(timestamptz) IS
 $$Expires the LinkUps that were not locked in time, and returns their number.
 
-It also expires overdue invites, fails the reminders of meetings that have begun, removes soft-deleted users from upcoming LinkUps,
-and offers free places to waitlists. It skips rows that another session has locked. `maintain()` calls it.
+It also expires overdue invites, fails the reminders of meetings that have begun, removes users who are soft-deleted or lack a consent
+from upcoming LinkUps, and offers free places to waitlists. It skips rows that another session has locked. `maintain()` calls it.
 Arguments:
 - at: The time that counts as the present.
 Errors: None.

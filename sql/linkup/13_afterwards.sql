@@ -167,39 +167,17 @@ CREATE INDEX contact_exchanges_user_b_id_idx ON contact_exchanges (user_b_id);
 SELECT community_core.protect_columns('contact_exchanges',
     maintained => '{revealed_at, updated_at}', immutable => '{linkup_id, user_a_id, user_b_id}');
 
--- An exchange shows the other person's current phone number, so it needs both yeses for as long as
--- it is shown, and a deleted choice counts as a no. Only an exchange from before the module may
--- never have had choices. It is shown without them, unless members could have deleted them.
-CREATE OR REPLACE FUNCTION @private@.is_still_agreed(exchange contact_exchanges) RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    choices CONSTANT boolean[] := ARRAY(
-        SELECT c.choice FROM @schema@.contact_exchange_choices c
-        WHERE c.linkup_id = exchange.linkup_id
-          AND (c.chooser_user_id, c.target_user_id) IN ((exchange.user_a_id, exchange.user_b_id), (exchange.user_b_id, exchange.user_a_id)));
-BEGIN
-    IF choices <> '{}' THEN
-        RETURN choices = '{true,true}';
-    END IF;
-    RETURN NOT has_table_privilege('authenticated', $name$@schema@.contact_exchange_choices$name$, 'DELETE')
-       AND EXISTS (SELECT FROM community_state.module m
-                   WHERE m.schema = (parse_ident($name$@schema@$name$))[1] AND exchange.created_at <= m.installed_at);
-END;
-$$;
-COMMENT ON FUNCTION @private@.is_still_agreed(contact_exchanges) IS
-    'Internal. Checks that neither person of a contact exchange has withdrawn the yes. Stable.';
-
 CREATE OR REPLACE FUNCTION my_exchange_ids() RETURNS SETOF uuid
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     RETURN QUERY
     SELECT e.id FROM (SELECT @schema@.current_user_id()) me (id)
     JOIN @schema@.contact_exchanges e ON me.id IN (e.user_a_id, e.user_b_id)
-    WHERE NOT @schema@.is_blocked(e.user_a_id, e.user_b_id) AND @private@.is_still_agreed(e.*);
+    WHERE @private@.objections('read', me.id, array_remove(ARRAY[e.user_a_id, e.user_b_id], me.id)) = '{}';
 END;
 $$;
 COMMENT ON FUNCTION my_exchange_ids() IS
-    'Returns the contact exchanges of the signed-in user, except those with a block between the two or a withdrawn yes. Stable. For policies.';
+    'Returns the contact exchanges whose contact the signed-in user may read now. Stable. For policies.';
 GRANT EXECUTE ON FUNCTION my_exchange_ids() TO authenticated, service_role;
 CREATE POLICY contact_exchanges_select_party ON contact_exchanges
     FOR SELECT TO authenticated USING (id = ANY (ARRAY(SELECT @schema@.my_exchange_ids())));
@@ -225,16 +203,15 @@ CREATE OR REPLACE TRIGGER contact_exchanges_require_two_yeses AFTER INSERT ON co
 CREATE OR REPLACE FUNCTION withhold_blocked_exchange() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    -- No error: it would reveal a block or a hold.
-    IF @schema@.is_blocked(NEW.user_a_id, NEW.user_b_id)
-       OR @schema@.is_removed(NEW.user_a_id) OR @schema@.is_removed(NEW.user_b_id) THEN
+    -- No error: it would reveal a block, a hold or a no.
+    IF @private@.objections('exchange', NEW.user_a_id, ARRAY[NEW.user_b_id]) <> '{}' THEN
         RETURN NULL;
     END IF;
     RETURN NEW;
 END;
 $$;
 COMMENT ON FUNCTION withhold_blocked_exchange() IS
-    'Trigger: two yeses make no exchange, without an error, where one blocks the other or is suspended or under a hard hold.';
+    'Trigger: two yeses make no exchange, without an error, if one of the two is removed, blocks the other, or has said no since.';
 CREATE OR REPLACE TRIGGER contact_exchanges_withhold_blocked BEFORE INSERT ON contact_exchanges
     FOR EACH ROW EXECUTE FUNCTION withhold_blocked_exchange();
 
@@ -279,17 +256,22 @@ Example:
 SELECT p.role, u.first_name FROM linkup_participants p, users(p) u ORDER BY 2;$$;
 CREATE OR REPLACE FUNCTION users(exchange contact_exchanges) RETURNS SETOF users
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp ROWS 1 AS $$
-#variable_conflict use_column
+DECLARE
+    me    CONSTANT uuid := @schema@.current_user_id();
+    pair  CONSTANT uuid[] := (SELECT ARRAY[e.user_a_id, e.user_b_id] FROM @schema@.contact_exchanges e WHERE e.id = exchange.id);
+    other CONSTANT uuid := (array_remove(pair, me))[1];
 BEGIN
-    RETURN QUERY
-    SELECT s.* FROM @schema@.contact_exchanges e, LATERAL @schema@.shown_user(
-        CASE e.user_a_id WHEN @schema@.current_user_id() THEN e.user_b_id ELSE e.user_a_id END,
-        '{id,first_name,last_name,phone_e164}') s
-    WHERE e.id = exchange.id AND (@schema@.is_service() OR e.id = ANY (ARRAY(SELECT @schema@.my_exchange_ids())));
+    -- The service reads what a user would read if it passes that user's claims.
+    IF (CASE WHEN me = ANY (pair) THEN @private@.objections('read', me, ARRAY[other]) = '{}' ELSE @schema@.is_service() END) THEN
+        RETURN QUERY SELECT s.* FROM @schema@.shown_user(other, '{id,first_name,last_name,phone_e164}') s;
+    END IF;
 END;
 $$;
 COMMENT ON FUNCTION users(contact_exchanges) IS
 $$Returns the name and phone number of the other person of a contact exchange, to its two people.
+
+It returns no row after a block, while the latest answer of either person is no, while either lacks a consent other than `sms_consent`, or
+while the caller is suspended or under a hard hold.
 Arguments:
 - exchange: A row of `contact_exchanges`.
 Errors: None.

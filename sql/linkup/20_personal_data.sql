@@ -64,6 +64,7 @@ SELECT community_core.declare_personal_data('linkup_outcomes', 'user_id', covers
     erasure => 'The row stays with the anonymous user, without the feedback.');
 SELECT community_core.declare_personal_data('contact_exchange_choices', 'target_user_id',
     exported => false);
+SELECT community_core.declare_personal_data('latest_answers', 'target_user_id', exported => false);
 
 -- Safety. A reason may quote a reporter, so the export has none.
 SELECT community_core.declare_personal_data('user_blocks', 'blocked_user_id', exported => false);

@@ -1,4 +1,5 @@
--- Users invite, meet and exchange contacts, while some are suspended or put on hold.
+-- Users invite, meet and exchange contacts, while some are suspended, put on hold or withdraw a consent.
+-- ../linkup/contact_life.sql compares the readable numbers with a model after each step of one session.
 -- scenario.py describes the format.
 
 -- Setup
@@ -8,7 +9,13 @@ CREATE VIEW public.coming AS
 SELECT l.*, me FROM linkups l LEFT JOIN folk ON user_id = initiator_user_id
 WHERE state IN ('draft', 'broadcasting', 'locked') AND event_time > now();
 CREATE VIEW public.barred AS SELECT id FROM users WHERE state = 'suspended' OR deleted_at IS NOT NULL
+    OR NOT (age_consent AND terms_consent AND privacy_consent)
 UNION SELECT user_id FROM safety_holds WHERE state = 'hard_hold';
+CREATE TABLE public.yeses (LIKE contact_exchange_choices);
+CREATE FUNCTION public.keep_yes() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER
+AS 'BEGIN INSERT INTO public.yeses SELECT NEW.*; RETURN NULL; END';
+CREATE TRIGGER keep_yes AFTER INSERT OR UPDATE ON contact_exchange_choices
+FOR EACH ROW WHEN (NEW.choice) EXECUTE FUNCTION public.keep_yes();
 
 -- Each round
 INSERT INTO users (id, phone_e164, phone_hash, first_name, last_name, birthday, state,
@@ -73,7 +80,23 @@ FROM folk JOIN linkup_outcomes a USING (user_id) JOIN linkup_outcomes b USING (l
 WHERE a.id <> b.id;
 INSERT INTO contact_exchange_choices (linkup_id, target_user_id, choice)
 VALUES (:linkup_id, :user_id, {true,true,false})
-ON CONFLICT DO NOTHING;
+ON CONFLICT (linkup_id, chooser_user_id, target_user_id) DO UPDATE SET choice = excluded.choice;
+
+-- Action 1: delete a choice
+SELECT id FROM contact_exchange_choices;
+DELETE FROM contact_exchange_choices WHERE id = :id;
+
+-- Action 1: withdraw a consent
+SELECT 1;
+UPDATE users SET {age_consent,terms_consent,privacy_consent} = false WHERE id = :other;
+
+-- Action 2: consent again
+SELECT id FROM users WHERE NOT (age_consent AND terms_consent AND privacy_consent);
+UPDATE users SET age_consent = true, terms_consent = true, privacy_consent = true WHERE id = :id;
+
+-- Action 1: change a number
+SELECT id FROM users WHERE deleted_at IS NULL;
+UPDATE users SET phone_e164 = '+47' || 50000000 + :n WHERE id = :id AND deleted_at IS NULL;
 
 -- Action 2: block
 TABLE folk;
@@ -109,32 +132,30 @@ SELECT id FROM coming l
 WHERE max_size < greatest((SELECT count(*) FROM linkup_participants WHERE linkup_id = l.id AND status <> 'canceled'),
     (SELECT count(*) + 1 FROM linkup_invites WHERE linkup_id = l.id AND state = 'accepted'));
 
--- Never: A deleted, suspended or held user has a place.
+-- Never: A barred user has a place.
 SELECT l.id, user_id, role FROM coming l JOIN linkup_participants ON linkup_id = l.id
 WHERE status = 'confirmed' AND user_id IN (TABLE barred);
 
--- Never: A deleted, suspended or held user hosts a LinkUp.
+-- Never: A barred user hosts a LinkUp.
 SELECT id, initiator_user_id, state FROM coming WHERE state <> 'draft' AND initiator_user_id IN (TABLE barred);
 
--- Never: A deleted, suspended or held user has an open invite.
+-- Never: A barred user has an open invite.
 SELECT l.id, invited_user_id, i.state FROM coming l JOIN linkup_invites i ON linkup_id = l.id
 WHERE i.state IN ('pending', 'accepted') AND sent_at IS NOT NULL AND invited_user_id IN (TABLE barred);
 
 -- Never: Contacts are exchanged without two yeses.
 SELECT id FROM contact_exchanges e
 WHERE user_a_id >= user_b_id
-  OR 2 <> (SELECT count(*) FROM contact_exchange_choices
-      WHERE linkup_id = e.linkup_id
-        AND choice
-        AND ARRAY[chooser_user_id, target_user_id] <@ ARRAY[user_a_id, user_b_id]);
+  OR 2 <> (SELECT count(DISTINCT chooser_user_id) FROM yeses
+      WHERE linkup_id = e.linkup_id AND ARRAY[chooser_user_id, target_user_id] <@ ARRAY[user_a_id, user_b_id]);
 
 -- Never: The audit log fails verification.
 SELECT * FROM community_core.verify_audit('admin_audit_log');
 
--- Hidden: A contact who is deleted or blocked, or did not say yes.
+-- Hidden: A contact who is deleted or blocked, lacks a consent or did not say yes, and any contact of a barred user.
 SELECT user_id FROM my_contacts;
 SELECT id FROM users u
-WHERE deleted_at IS NOT NULL
+WHERE deleted_at IS NOT NULL OR NOT (age_consent AND terms_consent AND privacy_consent) OR :me IN (TABLE barred)
   OR EXISTS (SELECT FROM user_blocks WHERE ARRAY[blocker_user_id, blocked_user_id] <@ ARRAY[u.id, :me])
   OR NOT EXISTS
       (SELECT FROM contact_exchange_choices WHERE choice AND (chooser_user_id, target_user_id) = (u.id, :me));

@@ -5,13 +5,14 @@
 //! [`lock_budget`], runs the [`migration`] steps and applies the plans. [`rollup_triggers`] changes
 //! counters without a recount, and [`last_indexes`] may build new indexes at the end. Backfills,
 //! recounts and validations are left to [`catch_up`], after the commit. [`old_sessions`] warns of
-//! sessions that must reconnect.
+//! sessions that must reconnect, and [`missing_consents`] of users whom linkup now excludes.
 
 pub mod catch_up;
 pub mod last_indexes;
 pub mod lock_budget;
 pub mod locks;
 pub mod migration;
+pub mod missing_consents;
 pub mod old_sessions;
 pub mod own_changes;
 pub mod rollup_triggers;

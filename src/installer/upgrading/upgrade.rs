@@ -10,7 +10,7 @@ use super::lock_budget::LockBudget;
 use super::locks::{Locks, blocks_requests};
 use super::own_changes::{OwnChanges, VersionChange};
 use super::scope::ChangeScope;
-use super::{migration, old_sessions};
+use super::{migration, missing_consents, old_sessions};
 use crate::attachment::compat::{add_later_triggers, later_trigger_locks};
 use crate::attachment::{lost_rules, secrets};
 use crate::installer::adoption::adopt::AdoptionState;
@@ -74,6 +74,8 @@ impl Upgrade {
             },
             found,
         );
+
+        missing_consents::warn(schema);
 
         let locks = Locks::of(schema, &change);
         Upgrade {

@@ -48,6 +48,7 @@ DELETE FROM contact_exchange_choices;
 SELECT test.equal(test.shown_to(1), 0, 'both choices are deleted');
 
 -- An exchange from before the module may never have had choices. That is certain only if members cannot delete them.
+DELETE FROM linkup_private.latest_answers;
 UPDATE contact_exchanges SET created_at = '2020-01-01';
 SELECT test.equal(test.shown_to(1), 2, 'an adopted exchange');
 GRANT DELETE ON contact_exchange_choices TO authenticated;

@@ -1,0 +1,2 @@
+-- modules: linkup
+\ir ../contact_life.sql
