@@ -38,7 +38,7 @@ INSERT INTO test.reasons VALUES
     ('internal, so no application has it', 'forum', '{former_identifiers, retention_log_head, retention_log_seal, search_words}'),
     ('internal, so no application has it', 'linkup',
      '{admin_audit_log_head, admin_audit_log_seal, contact_exchange_choices_mutual, former_identifiers, former_user_identifiers,
-       retention_log_head, retention_log_seal}'),
+       latest_answers, retention_log_head, retention_log_seal}'),
     ('internal, so no application has it', 'spaces',
      '{announcements, audit_logs_head, audit_logs_seal, former_identifiers, retention_log_head, retention_log_seal, search_words,
        space_guests, unmaintained, unused_profiles, webhook_secrets}'),
