@@ -105,6 +105,7 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     PERFORM @schema@.erase_from_descriptions(person, names, contacts);
     PERFORM @schema@.erase_from_posts(person, names, contacts);
+    PERFORM @private@.erase_from_edits(person, names, contacts);
     UPDATE @schema@.answers a SET body = community_core.redact(a.body, names, contacts)
     WHERE a.author_id = person AND a.body <> community_core.redact(a.body, names, contacts);
     UPDATE @schema@.comments c SET body = regexp_replace(c.body, '<@' || person || '>', '…', 'gi')

@@ -133,6 +133,7 @@ BEGIN
     END IF;
     INSERT INTO @schema@.webhook_deliveries AS d (webhook_id, event_type, payload)
     VALUES (past.webhook_id, past.event_type, past.payload) RETURNING d.id INTO again;
+    PERFORM @schema@.log_staff_action('replay', 'webhook_delivery', past.id, place);
     RETURN again;
 END;
 $$;

@@ -32,4 +32,4 @@ SELECT community_core.declare_personal_data('audit_logs', 'entity_id', exported 
     erasure => 'The entry stays without these values, and its seal still verifies.');
 SELECT community_core.declare_personal_data('audit_logs', 'metadata', holds => 'copy',
     stays => true,
-    erasure => 'The person''s id leaves. Descriptions and reasons that staff wrote stay, because the log is the sealed record of their actions.');
+    erasure => 'The person''s id leaves, and so do the texts of the person''s edited answers. Descriptions and reasons that staff wrote stay, because the log is the sealed record of their actions.');

@@ -26,7 +26,7 @@ COMMENT ON COLUMN audit_logs.action IS
 COMMENT ON COLUMN audit_logs.entity_id IS
     'The id of the changed row, or of the person, post or tag that it belongs to; NULL after that person is erased.';
 COMMENT ON COLUMN audit_logs.metadata IS
-    'The change, as {"old": …, "new": …}. An update has the changed columns, and an insert or delete has the whole row. Times are in UTC. NULL once a person in it is erased.';
+    'The change, as {"old": …, "new": …}. An update has the changed columns, and an insert or delete has the whole row. Times are in UTC. The edit of an answer also has edited_author_id. NULL once the person in entity_id, or the author of an edited answer, is erased.';
 CREATE INDEX audit_logs_space_id_idx ON audit_logs (space_id, created_at);
 CREATE INDEX audit_logs_actor_id_idx ON audit_logs (actor_id, created_at);
 CREATE INDEX audit_logs_entity_id_idx ON audit_logs (entity_id, created_at);
@@ -84,6 +84,21 @@ $$;
 COMMENT ON FUNCTION actor_role(uuid) IS
     'Returns the role in which the caller acts in a space: staff, owner, moderator, member, authenticated, or the database role where nobody is signed in. space_id: NULL for the site. Stable. For record_staff_action.';
 
+CREATE OR REPLACE FUNCTION @private@.describe_change(before jsonb, after jsonb, kept_back text[])
+RETURNS jsonb
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN (
+        SELECT jsonb_object_agg(sides.side, sides.columns)
+        FROM (SELECT s.side, jsonb_object_agg(c.key, CASE WHEN c.key <> ALL (kept_back) THEN c.value END)
+              FROM (VALUES ('old', before, after), ('new', after, before)) AS s (side, own, other), jsonb_each(s.own) AS c
+              WHERE s.other IS NULL OR (c.value IS DISTINCT FROM s.other -> c.key AND c.key <> 'updated_at')
+              GROUP BY s.side) AS sides (side, columns));
+END;
+$$;
+COMMENT ON FUNCTION @private@.describe_change(jsonb, jsonb, text[]) IS
+    'Internal. Returns the metadata of a log entry, or NULL if nothing changed. kept_back: columns whose change is recorded, but not their values. Immutable.';
+
 CREATE OR REPLACE FUNCTION record_staff_action() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET timezone = 'UTC' AS $$
 DECLARE
@@ -93,9 +108,8 @@ DECLARE
     entity    CONSTANT jsonb := coalesce(after, before);
     space     CONSTANT uuid := CASE TG_ARGV[0] WHEN 'space' THEN entity ->> 'id' ELSE entity ->> 'space_id' END;
     role      text;
-    -- Columns whose change is recorded, but not their values.
-    before_kept jsonb;
-    after_kept  jsonb;
+    moved     text[];
+    change    jsonb;
 BEGIN
     -- Rows that are deleted with their space have no entries. The entry of the space covers them.
     IF TG_OP = 'DELETE' AND TG_ARGV[0] <> 'space' AND space IS NOT NULL
@@ -106,30 +120,24 @@ BEGIN
     role := CASE WHEN TG_ARGV[0] = 'member' AND before ->> 'profile_id' = auth.uid()::text AND NOT @schema@.is_staff()
                  THEN before ->> 'role' ELSE @schema@.actor_role(space) END;
     IF TG_OP = 'UPDATE' THEN
-        SELECT pg_catalog.jsonb_object_agg(key, value), pg_catalog.jsonb_object_agg(key, after -> key)
-        INTO before, after
-        FROM pg_catalog.jsonb_each(before)
-        WHERE value IS DISTINCT FROM after -> key AND key <> 'updated_at'
-          -- A trigger has moved it to where it is kept.
-          AND NOT (key = ANY (kept_back) AND after -> key = 'null');
-        IF before IS NULL THEN
-            RETURN NULL;
-        END IF;
+        -- A trigger has moved these values to where they are kept.
+        moved := ARRAY(SELECT key FROM pg_catalog.unnest(kept_back) AS key WHERE after -> key = 'null');
+        before := before - moved;
+        after := after - moved;
         -- The old texts name the person whom erase_person is removing. A client's own UPDATE has depth 1.
         IF pg_trigger_depth() > 1 AND TG_ARGV[0] IN ('space', 'space_rule', 'post_template', 'workshop', 'event')
            AND current_setting('request.jwt.claims', true) = '{"erasure": true}' THEN
             kept_back := ARRAY(SELECT jsonb_object_keys(before));
         END IF;
     END IF;
-    SELECT coalesce(pg_catalog.jsonb_object_agg(key, NULL) FILTER (WHERE before ? key), '{}'),
-           coalesce(pg_catalog.jsonb_object_agg(key, NULL) FILTER (WHERE after ? key), '{}')
-    INTO before_kept, after_kept FROM pg_catalog.unnest(kept_back) AS key;
+    change := @private@.describe_change(before, after, kept_back);
+    IF change IS NULL AND TG_OP = 'UPDATE' THEN
+        RETURN NULL;
+    END IF;
     INSERT INTO @schema@.audit_logs (space_id, actor_id, actor_role, entity_type, entity_id, action, metadata)
     VALUES (space, auth.uid(), role, TG_ARGV[0],
             coalesce(entity ->> 'id', entity ->> 'profile_id', entity ->> 'post_id', entity ->> 'tag_id')::uuid,
-            pg_catalog.lower(TG_OP),
-            CASE WHEN before IS NULL THEN '{}' ELSE pg_catalog.jsonb_build_object('old', before || before_kept) END
-            || CASE WHEN after IS NULL THEN '{}' ELSE pg_catalog.jsonb_build_object('new', after || after_kept) END);
+            pg_catalog.lower(TG_OP), coalesce(change, '{}'));
     RETURN NULL;
 END;
 $$;
@@ -152,6 +160,10 @@ BEGIN
           OR details @? 'strict $.**{33}' THEN
         RAISE EXCEPTION 'entity_type must have at most 200 bytes, and details at most 100000 bytes and 32 levels'
             USING ERRCODE = 'check_violation', HINT = 'Log the id of a large object, not its content.';
+    -- An erasure trusts this key: see erase_from_edits.
+    ELSIF details -> 'edited_author_id' IS NOT NULL THEN
+        RAISE EXCEPTION 'the key edited_author_id of details is reserved for the entries that triggers write'
+            USING ERRCODE = 'check_violation', HINT = 'Give the key another name.';
     END IF;
     INSERT INTO @schema@.audit_logs AS l (space_id, actor_id, actor_role, entity_type, entity_id, action, metadata)
     VALUES (log_staff_action.space_id, auth.uid(), @schema@.actor_role(log_staff_action.space_id),
@@ -168,7 +180,7 @@ Arguments:
 - space_id: The space. NULL means the whole site.
 - details: The reason and other details, as JSON.
 Errors:
-- 23514: The action is blank, or the action, `entity_type` or `details` is too large.
+- 23514: The action is blank, or the action, `entity_type` or `details` is too large, or `details` has the reserved key `edited_author_id`.
 - 42501: The caller is neither staff nor a moderator of the space.
 Example:
 -- As Ada:

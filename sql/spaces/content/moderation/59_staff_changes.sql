@@ -1,0 +1,128 @@
+-- Logs the changes that staff make to other people's content, and to the parts of a workshop.
+-- Members with a privilege such as edit count as staff here.
+--
+-- The condition pg_trigger_depth() = 0 excludes consequences, such as the sessions that are deleted
+-- with their workshop. The entry of the cause covers them. The lists of columns exclude counters.
+
+CREATE OR REPLACE FUNCTION @private@.record_staff_change() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET timezone = 'UTC' AS $$
+#variable_conflict use_variable
+DECLARE
+    entity jsonb;
+    change jsonb;
+    space  uuid;
+BEGIN
+    -- The tags and the accepted answer of a post belong to its author.
+    IF TG_ARGV[0] IN ('post_tag', 'question') THEN
+        PERFORM FROM @schema@.posts p WHERE p.id = coalesce(NEW.post_id, OLD.post_id) AND p.author_id = auth.uid();
+        IF FOUND THEN
+            RETURN NULL;
+        END IF;
+    END IF;
+    change := @private@.describe_change(to_jsonb(OLD), to_jsonb(NEW), TG_ARGV[1:]);
+    -- The entry of an erasure's own redaction would contain the name that it removes.
+    IF change IS NULL OR current_setting('request.jwt.claims', true) = '{"erasure": true}' THEN
+        RETURN NULL;
+    END IF;
+
+    entity := coalesce(to_jsonb(NEW), to_jsonb(OLD));
+    IF TG_ARGV[0] = 'answer' THEN
+        change := change || jsonb_build_object('edited_author_id', NEW.author_id);
+    END IF;
+    IF TG_ARGV[0] IN ('ticket', 'ticket_type', 'coupon', 'event_access') THEN
+        SELECT e.space_id INTO space FROM @schema@.events e WHERE e.id = (entity ->> 'event_id')::uuid;
+    ELSIF TG_ARGV[0] IN ('session', 'session_link', 'enrollment', 'assignment') THEN
+        SELECT w.space_id INTO space FROM @schema@.workshops w WHERE w.id = (entity ->> 'workshop_id')::uuid;
+    ELSIF TG_ARGV[0] = 'submission' THEN
+        SELECT w.space_id INTO space FROM @schema@.assignments a JOIN @schema@.workshops w ON w.id = a.workshop_id
+        WHERE a.id = NEW.assignment_id;
+    ELSE
+        space := entity ->> 'space_id';
+    END IF;
+    INSERT INTO @schema@.audit_logs (space_id, actor_id, actor_role, entity_type, entity_id, action, metadata)
+    VALUES (space, auth.uid(), @schema@.actor_role(space), TG_ARGV[0],
+            (entity ->> CASE TG_ARGV[0] WHEN 'post_tag' THEN 'post_id' WHEN 'question' THEN 'post_id'
+                                        WHEN 'session_link' THEN 'session_id' WHEN 'event_access' THEN 'event_id' ELSE 'id' END)::uuid,
+            lower(TG_OP), change);
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION @private@.record_staff_change() IS
+    'Internal. Trigger: logs a change in the chain of the space to which the row or its parent belongs. Arguments: the entity_type, then columns whose values are recorded as null.';
+
+-- post_versions has the texts of a post. An answer has no versions, so its entry has both texts.
+CREATE OR REPLACE TRIGGER posts_record_staff_change
+    AFTER UPDATE OF title, body, content, template_id ON posts
+    FOR EACH ROW WHEN ((NEW.author_id = auth.uid()) IS NOT TRUE
+                       AND (pg_trigger_depth() = 0 OR NEW.template_id IS NOT DISTINCT FROM OLD.template_id))
+    EXECUTE FUNCTION @private@.record_staff_change('post', 'title', 'body', 'content');
+CREATE OR REPLACE TRIGGER answers_record_staff_change
+    AFTER UPDATE OF body ON answers
+    FOR EACH ROW WHEN ((NEW.author_id = auth.uid()) IS NOT TRUE)
+    EXECUTE FUNCTION @private@.record_staff_change('answer');
+CREATE OR REPLACE TRIGGER comments_record_staff_change
+    AFTER UPDATE OF parent_id ON comments
+    FOR EACH ROW WHEN (pg_trigger_depth() = 0)
+    EXECUTE FUNCTION @private@.record_staff_change('comment', 'body');
+CREATE OR REPLACE TRIGGER questions_record_staff_change
+    AFTER UPDATE OF accepted_answer_id ON questions
+    FOR EACH ROW WHEN (pg_trigger_depth() = 0)
+    EXECUTE FUNCTION @private@.record_staff_change('question');
+-- The server's imports of tags and tagged posts write no entries.
+CREATE OR REPLACE TRIGGER post_tags_record_staff_change
+    AFTER INSERT OR DELETE ON post_tags
+    FOR EACH ROW WHEN (pg_trigger_depth() = 0 AND auth.uid() IS NOT NULL)
+    EXECUTE FUNCTION @private@.record_staff_change('post_tag');
+CREATE OR REPLACE TRIGGER tags_record_staff_change
+    AFTER INSERT OR DELETE OR UPDATE OF name, description ON tags
+    FOR EACH ROW WHEN (pg_trigger_depth() = 0 AND auth.uid() IS NOT NULL)
+    EXECUTE FUNCTION @private@.record_staff_change('tag');
+
+CREATE OR REPLACE TRIGGER workshop_sessions_record_staff_change
+    AFTER INSERT OR UPDATE OR DELETE ON workshop_sessions
+    FOR EACH ROW WHEN (pg_trigger_depth() = 0)
+    EXECUTE FUNCTION @private@.record_staff_change('session', 'meeting_link');
+CREATE OR REPLACE TRIGGER workshop_session_links_record_staff_change
+    AFTER DELETE ON workshop_session_links
+    FOR EACH ROW WHEN (pg_trigger_depth() = 0)
+    EXECUTE FUNCTION @private@.record_staff_change('session_link', 'meeting_link');
+CREATE OR REPLACE TRIGGER assignments_record_staff_change
+    AFTER INSERT OR UPDATE OR DELETE ON assignments
+    FOR EACH ROW WHEN (pg_trigger_depth() = 0)
+    EXECUTE FUNCTION @private@.record_staff_change('assignment');
+CREATE OR REPLACE TRIGGER materials_record_staff_change
+    AFTER INSERT OR UPDATE OR DELETE ON materials
+    FOR EACH ROW WHEN (pg_trigger_depth() = 0)
+    EXECUTE FUNCTION @private@.record_staff_change('material');
+-- These entries do not identify the participant, whose attendance is anonymized after 24 months.
+CREATE OR REPLACE TRIGGER workshop_enrollments_record_staff_change
+    AFTER UPDATE OF status, progress, feedback_score ON workshop_enrollments
+    FOR EACH ROW WHEN (pg_trigger_depth() = 0 AND (NEW.profile_id = auth.uid()) IS NOT TRUE)
+    EXECUTE FUNCTION @private@.record_staff_change('enrollment', 'profile_id');
+CREATE OR REPLACE TRIGGER assignment_submissions_record_staff_change
+    AFTER UPDATE OF status, grade, reviewed_at ON assignment_submissions
+    FOR EACH ROW WHEN (pg_trigger_depth() = 0 AND (NEW.profile_id = auth.uid()) IS NOT TRUE)
+    EXECUTE FUNCTION @private@.record_staff_change(
+        'submission', 'profile_id', 'submission_url', 'feedback');
+
+CREATE INDEX audit_logs_edited_author_idx ON audit_logs ((metadata ->> 'edited_author_id'))
+    WHERE metadata ->> 'edited_author_id' IS NOT NULL;
+
+-- A sealed entry cannot be redacted, so its texts are erased whole. The log takes the answer for
+-- their subject. The entries are found by their own values, because they outlive the answer.
+CREATE OR REPLACE FUNCTION @private@.erase_from_edits(person uuid, names text[], contacts text[])
+RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_variable
+BEGIN
+    PERFORM community_core.erase_audit_subject(edited.id)
+    FROM (SELECT l.entity_id FROM @schema@.audit_logs l WHERE l.metadata ->> 'edited_author_id' = person::text
+          UNION
+          SELECT l.entity_id FROM @schema@.audit_logs l
+          WHERE l.actor_id = person AND l.metadata -> 'edited_author_id' IS NOT NULL
+            AND l.metadata #>> '{new,body}' <> community_core.redact(l.metadata #>> '{new,body}', names, contacts, 'shared')
+         ) AS edited (id);
+END;
+$$;
+COMMENT ON FUNCTION @private@.erase_from_edits(uuid, text[], text[]) IS
+    'Internal. Erases the logged texts of a person''s answers, and of answers into which the person wrote their own name or address. Volatile.';
