@@ -46,48 +46,9 @@ SELECT community_core.protect_columns('revenue', immutable => '{organization_id}
 
 SELECT community_core.create_sum('@schema@.revenue', 'customer_id', 'amount',
                                  '@schema@.customers', 'total_revenue');
-
--- The counter engine locks the customers first, in the order of their keys, because its triggers
--- sort before this one.
-CREATE OR REPLACE FUNCTION keep_last_purchase_date() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER
-SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
-DECLARE
-    touched uuid[];
-BEGIN
-    IF TG_OP = 'INSERT' THEN
-        touched := ARRAY(SELECT DISTINCT n.customer_id FROM new_rows n WHERE n.amount > 0);
-    ELSIF TG_OP = 'DELETE' THEN
-        touched := ARRAY(SELECT DISTINCT o.customer_id FROM old_rows o WHERE o.amount > 0);
-    ELSE
-        touched := ARRAY(SELECT r.customer_id FROM (TABLE old_rows EXCEPT TABLE new_rows) AS r
-                         UNION SELECT r.customer_id FROM (TABLE new_rows EXCEPT TABLE old_rows) AS r);
-    END IF;
-    -- Locked first and read afterwards, so that what a concurrent transaction committed is seen.
-    PERFORM FROM @schema@.customers c WHERE c.id = ANY (touched)
-    ORDER BY c.id FOR NO KEY UPDATE;
-    -- An adopted table of customers can be closed to the seller.
-    BEGIN
-        UPDATE @schema@.customers c SET last_purchase_date = newest.midnight
-        FROM @schema@.customers k CROSS JOIN LATERAL (
-            SELECT max(r.date)::timestamp AT TIME ZONE 'UTC' AS midnight FROM @schema@.revenue r
-            WHERE r.customer_id = k.id AND r.organization_id = k.organization_id AND r.amount > 0
-        ) AS newest
-        WHERE k.id = ANY (touched) AND c.id = k.id
-          AND c.last_purchase_date IS DISTINCT FROM newest.midnight;
-    EXCEPTION WHEN integrity_constraint_violation THEN @raise_without_row@;
-    END;
-    RETURN NULL;
-END
-$$;
-COMMENT ON FUNCTION keep_last_purchase_date() IS
-    'Trigger function of revenue: last_purchase_date of the customers is that of their newest revenue above zero.';
-CREATE OR REPLACE TRIGGER revenue_keep_last_purchase_date_on_insert
-    AFTER INSERT ON revenue REFERENCING NEW TABLE AS new_rows
-    FOR EACH STATEMENT EXECUTE FUNCTION keep_last_purchase_date();
-CREATE OR REPLACE TRIGGER revenue_keep_last_purchase_date_on_update
-    AFTER UPDATE ON revenue REFERENCING OLD TABLE AS old_rows NEW TABLE AS new_rows
-    FOR EACH STATEMENT EXECUTE FUNCTION keep_last_purchase_date();
-CREATE OR REPLACE TRIGGER revenue_keep_last_purchase_date_on_delete
-    AFTER DELETE ON revenue REFERENCING OLD TABLE AS old_rows
-    FOR EACH STATEMENT EXECUTE FUNCTION keep_last_purchase_date();
+CREATE INDEX revenue_last_purchase_idx
+    ON revenue (customer_id, (date::timestamp AT TIME ZONE 'UTC')) WHERE amount > 0;
+-- Both rollups have the same key, so a sale updates its customer once, and the log gets one entry.
+SELECT community_core.create_rollup('@schema@.customers', 'last_purchase_date',
+    $$max(date::timestamp AT TIME ZONE 'UTC')$$, '@schema@.revenue',
+    child_key => '{customer_id}', parent_key => '{id}', filter => 'amount > 0', protect => false);

@@ -29,6 +29,8 @@ ALTER TABLE audit_logs DROP CONSTRAINT IF EXISTS audit_logs_organization_id_fkey
     ALTER COLUMN user_id DROP NOT NULL, ALTER old_data DROP NOT NULL, ALTER new_data DROP NOT NULL;
 CREATE INDEX idx_audit_logs_org_id ON audit_logs (organization_id, created_at DESC);
 CREATE INDEX audit_logs_record_id_idx ON audit_logs (record_id, created_at);
+-- audit_feed pages through the log by this index.
+CREATE INDEX audit_logs_created_at_idx ON audit_logs (created_at);
 
 CREATE POLICY audit_logs_select_admins ON audit_logs
     FOR SELECT TO authenticated USING (organization_id = (SELECT administered_organization_id()));

@@ -1,0 +1,2 @@
+-- modules: tenancy
+\ir ../sales.sql
