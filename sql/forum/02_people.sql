@@ -99,27 +99,6 @@ CROSS JOIN LATERAL @private@.signup_metadata(u.*) AS signup (metadata);
 COMMENT ON VIEW @private@.account_names IS
     'A faster equivalent of member_names, which the view authors reads.';
 
--- App roles cannot name this view, so they cannot list it. with_name can, because its body is
--- parsed when it is created.
-CREATE OR REPLACE VIEW @private@.authors AS
-SELECT n.user_id, n.display_name, n.avatar_url FROM @private@.account_names n
-WHERE (SELECT is_member());
-COMMENT ON VIEW @private@.authors IS
-    'The rows of member_names, if the caller is a member. For with_name.';
-GRANT SELECT ON @private@.authors TO authenticated, service_role;
-
--- The functions named author call this one to read the private view. If they had BEGIN ATOMIC
--- bodies themselves, PostgreSQL would refuse to add a column with a default to their tables. None
--- has a SET clause, so that the planner can inline them. LIMIT keeps each call a lookup by key.
-CREATE OR REPLACE FUNCTION with_name(member_names) RETURNS SETOF member_names
-LANGUAGE sql STABLE ROWS 1
-BEGIN ATOMIC
-    SELECT n.* FROM @private@.authors n WHERE n.user_id = $1.user_id LIMIT 1;
-END;
-COMMENT ON FUNCTION with_name(member_names) IS
-    'Returns name and picture for the row''s user_id, if the caller is a member. Stable. For other functions.';
-GRANT EXECUTE ON FUNCTION with_name(member_names) TO authenticated, service_role;
-
 CREATE OR REPLACE FUNCTION change_name(display_name text, avatar_url text DEFAULT NULL)
 RETURNS SETOF member_names
 LANGUAGE plpgsql ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

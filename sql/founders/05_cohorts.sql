@@ -79,7 +79,9 @@ LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg
 #variable_conflict use_column
 BEGIN
     RETURN QUERY
-    SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.user_id;
+    SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.user_id
+      AND (EXISTS (SELECT FROM @schema@.cohort_members t WHERE t.id = $1.id AND t.* *= $1)
+           OR @private@.is_known_to_caller($1.user_id));
 END;
 $$;
 COMMENT ON FUNCTION member(cohort_members) IS

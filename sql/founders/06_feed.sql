@@ -69,7 +69,9 @@ LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg
 #variable_conflict use_column
 BEGIN
     RETURN QUERY
-    SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.author_id;
+    SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.author_id
+      AND (EXISTS (SELECT FROM @schema@.social_feed_posts t WHERE t.id = $1.id AND t.* *= $1)
+           OR @private@.is_known_to_caller($1.author_id));
 END;
 $$;
 COMMENT ON FUNCTION author(social_feed_posts) IS
@@ -134,7 +136,9 @@ LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg
 #variable_conflict use_column
 BEGIN
     RETURN QUERY
-    SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.user_id;
+    SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.user_id
+      AND (EXISTS (SELECT FROM @schema@.social_feed_reactions t WHERE t.id = $1.id AND t.* *= $1)
+           OR @private@.is_known_to_caller($1.user_id));
 END;
 $$;
 COMMENT ON FUNCTION member(social_feed_reactions) IS
@@ -214,7 +218,9 @@ LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg
 #variable_conflict use_column
 BEGIN
     RETURN QUERY
-    SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.author_id;
+    SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.author_id
+      AND (EXISTS (SELECT FROM @schema@.social_feed_comments t WHERE t.id = $1.id AND t.* *= $1)
+           OR @private@.is_known_to_caller($1.author_id));
 END;
 $$;
 COMMENT ON FUNCTION author(social_feed_comments) IS

@@ -60,7 +60,9 @@ LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg
 #variable_conflict use_column
 BEGIN
     RETURN QUERY
-    SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.sender_id;
+    SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.sender_id
+      AND (EXISTS (SELECT FROM @schema@.founder_messages t WHERE t.id = $1.id AND t.* *= $1)
+           OR @private@.is_known_to_caller($1.sender_id));
 END;
 $$;
 COMMENT ON FUNCTION sender(founder_messages) IS
@@ -77,7 +79,8 @@ LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg
 #variable_conflict use_column
 BEGIN
     RETURN QUERY
-    SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.recipient_id;
+    SELECT n.* FROM @private@.recipient_name($1.recipient_id,
+        EXISTS (SELECT FROM @schema@.founder_messages t WHERE t.id = $1.id AND t.* *= $1)) n;
 END;
 $$;
 COMMENT ON FUNCTION recipient(founder_messages) IS
