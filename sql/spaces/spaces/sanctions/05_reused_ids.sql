@@ -16,16 +16,16 @@ BEGIN
     END IF;
 
     kinds := TG_ARGV;
-    PERFORM FROM @schema@.audit_logs l WHERE l.entity_id = NEW.id AND l.entity_type = ANY (kinds)
-    UNION ALL SELECT FROM @schema@.sanctions s WHERE s.target_id = NEW.id AND s.target_type = kinds[0];
-    IF NOT FOUND AND kinds[0] = 'space' THEN
+    IF kinds[0] <> 'space' THEN
+        PERFORM FROM @schema@.audit_logs l WHERE l.entity_id = NEW.id AND l.entity_type = ANY (kinds)
+        UNION ALL SELECT FROM @schema@.sanctions s WHERE s.target_id = NEW.id AND s.target_type = kinds[0]
+        UNION ALL SELECT FROM @schema@.reports r WHERE r.target_id = NEW.id AND r.target_type = kinds[0];
+    ELSE
+        -- The deletion of a space is itself an entry, so its reports need no lookup.
         PERFORM FROM @schema@.audit_logs l WHERE l.space_id = NEW.id
         UNION ALL SELECT FROM @schema@.feature_flag_audit f WHERE f.space_id = NEW.id LIMIT 1;
     END IF;
-    -- Reports and payments come with later parts of the module.
-    IF NOT FOUND AND (kinds[0] <> 'space' OR to_regclass($name$@schema@.report_evidence$name$) IS NOT NULL) THEN
-        PERFORM FROM @schema@.reports r WHERE r.target_id = NEW.id AND r.target_type = kinds[0];
-    END IF;
+    -- Payments come with a later part of the module.
     IF NOT FOUND AND kinds[0] IN ('space', 'post', 'event', 'workshop')
        AND to_regclass($name$@schema@.bounty_transactions$name$) IS NOT NULL THEN
         PERFORM FROM @schema@.donations d WHERE d.target_type = kinds[0] AND d.target_id = NEW.id
