@@ -13,3 +13,4 @@ mod edges;
 pub mod existing;
 pub mod migrations;
 pub mod rules;
+mod statistics_query;

@@ -13,7 +13,7 @@ ranked AS (
 -- This name marks the view as ours. MATERIALIZED keeps a reader's conditions away from the table,
 -- where EXPLAIN ANALYZE would count the people of a hidden group.
 community_core_brackets AS MATERIALIZED (
-    SELECT <keys> sum(people)::bigint / <k> * <k> AS contributors,
+    SELECT <keys> sum(people)::bigint / <band> * <band> AS contributors,
            round(sum(people * (low + high) / 2) / sum(people), <scale>) AS average,
            round(avg(low + place * (high - low)) FILTER (WHERE place BETWEEN 0 AND 1), <scale>) AS median
     FROM ranked GROUP BY <keys> ()
