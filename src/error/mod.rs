@@ -28,6 +28,7 @@ pub mod attachment;
 pub mod audit;
 pub mod batch;
 pub mod benchmark;
+pub mod brackets;
 pub mod ddl;
 pub mod input;
 pub mod linkup;
