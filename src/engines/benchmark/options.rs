@@ -2,6 +2,7 @@
 //!
 //! A *block* is a fixed set of at least k people who are published and suppressed together.
 
+use super::brackets;
 use super::name::BenchmarkName;
 use super::publish::blocks::Blocks;
 use super::publish::{renewal, statements as sql};
@@ -10,7 +11,7 @@ use crate::engines::benchmark::compat::Layout;
 use crate::pg::query;
 use pgrx::pg_sys::Oid;
 
-pub const OPTIONS: [OptionDefinition; 3] = [UNANIMOUS, MIN_COVERAGE, MAX_ERROR];
+pub const OPTIONS: [OptionDefinition; 4] = [UNANIMOUS, MIN_COVERAGE, MAX_ERROR, BRACKETS];
 
 pub const DEFAULT_MAX_ERROR: f64 = 0.05;
 
@@ -53,6 +54,17 @@ const MAX_ERROR: OptionDefinition = OptionDefinition {
         (share > 0.0 && share.is_finite()).then(|| share.to_string())
     },
     changed: |_, _| (),
+};
+
+const BRACKETS: OptionDefinition = OptionDefinition {
+    name: brackets::option::NAME,
+    accepts: "3 to 21 ascending numbers, such as {0,20,40,60,80,100}",
+    default: None,
+    description: "Publishes statistics of the brackets between these edges instead of blocks, so readers can learn a person's bracket. \
+                  Setting or resetting it excludes the published people for 30 days.",
+    applies: |view| BenchmarkName::of_view(view).is_some(),
+    parse: brackets::option::parse,
+    changed: brackets::option::switch,
 };
 
 /// Checks whether the option `unanimous` is `show`, which allows publishing people who all gave the

@@ -12,6 +12,7 @@ mod tolerance;
 pub mod totals;
 mod truth;
 
+use super::brackets;
 use super::name::BenchmarkName;
 use super::options;
 use super::reading::read::{self, PublishedBenchmark};
@@ -70,6 +71,10 @@ impl Accuracy {
 /// `refresh_benchmark()` or `benchmark_table()`. The messages use the name `shown`, which differs
 /// from `name` for a dry run's temporary benchmark.
 pub fn warn(name: &BenchmarkName, shown: &BenchmarkName) {
+    // The causes and flaws are those of blocks. Brackets are checked when the option is set.
+    if brackets::option::value(name).is_some() {
+        return;
+    }
     let Accuracy { causes, flaws, .. } = Accuracy::of(name, TruthSource::LastRefresh);
     for cause in causes.iter().collect::<BTreeSet<_>>() {
         error::benchmark::wrong_total(&shown.view(), cause.text(), cause.remedy())
@@ -91,7 +96,28 @@ pub fn findings() -> Vec<Finding> {
     guard::each(&names, finding)
 }
 
+/// Reads the source of a benchmark with the option `brackets`, as each of its readers does.
+fn finding_of_brackets(benchmark: PublishedBenchmark) -> Option<Finding> {
+    let view = benchmark.name.view();
+    let Some(failure) = benchmark.brackets()?.failure() else {
+        let detail = "publishes brackets, which it computes at each read";
+        return Some(Finding::new(Severity::Ok, view, detail).with_value(0));
+    };
+    let finding = Finding::new(Severity::Error, view, failure.message())
+        .with_heading("The statistics of a benchmark are misleading or missing.");
+    Some(
+        finding
+            .with_value(1)
+            .with_fixes(failure.hint().map(Fix::advice)),
+    )
+}
+
 fn finding(name: &BenchmarkName) -> Option<Finding> {
+    if brackets::option::value(name).is_some() {
+        return PublishedBenchmark::open(name, |benchmark| vec![finding_of_brackets(benchmark)])
+            .pop()?;
+    }
+
     let (view, _, category, _, refreshed_at) = read::listed(name)?;
     let accuracy = Accuracy::of(name, TruthSource::LastRefresh);
     let literal = catalog::quote_literal(&view);
@@ -170,6 +196,11 @@ fn compare(benchmark: &PublishedBenchmark, basis: TruthSource) -> Accuracy {
     let rules = benchmark.rules;
     let max_error = options::max_error(&benchmark.name);
     let published = totals::published(benchmark);
+    // With brackets, a refresh stores no values.
+    let basis = match brackets::option::value(&benchmark.name) {
+        Some(_) => TruthSource::Source,
+        None => basis,
+    };
     let truths = match basis {
         TruthSource::Source => truth::from_source(benchmark),
         TruthSource::LastRefresh => truth::at_last_refresh(benchmark),

@@ -1,8 +1,10 @@
-//! Checks the argument `edges` of `create_bracket_view()`. The edges `{0,40,60,100}` form three
-//! *brackets*. Each includes its lower edge, and the last one also its upper edge.
+//! Checks the argument `edges` of `create_bracket_view()`, and a benchmark's option `brackets`. The
+//! edges `{0,40,60,100}` form three *brackets*. Each includes its lower edge, and the last one also
+//! its upper edge.
 
 use crate::error::{self, benchmark as errors};
 use crate::pg::query;
+use pgrx::datum::DatumWithOid;
 use pgrx::{AnyNumeric, Array};
 
 /// Describes the edges $1, or returns no row if they are invalid. $2 is true for an integer column.
@@ -40,15 +42,25 @@ pub struct Edges {
 impl Edges {
     /// Raises 22023 for invalid edges. A bracket of one or two integers would reveal exact values.
     pub fn check(edges: Array<AnyNumeric>, is_integer: bool) -> Edges {
-        let mut found = query::rows(DESCRIBE, &[edges.into(), is_integer.into()], |row| Edges {
+        Edges::describe(edges.into(), is_integer)
+            .unwrap_or_else(|| error::raise(errors::bad_edges()))
+    }
+
+    /// Returns `None` for invalid edges. Raises an error if `literal` is no array of numbers.
+    pub fn parse(literal: &str, is_integer: bool) -> Option<Edges> {
+        let edges: Vec<Option<AnyNumeric>> =
+            query::value("SELECT $1::numeric[]", &[literal.into()])?;
+        Edges::describe(edges.into(), is_integer)
+    }
+
+    fn describe(edges: DatumWithOid, is_integer: bool) -> Option<Edges> {
+        let mut found = query::rows(DESCRIBE, &[edges, is_integer.into()], |row| Edges {
             inner: row.value(1),
             outer: row.value(2),
             bounds: row.value(3),
             scale: row.value(4),
             has_wide_bracket: row.value(5),
         });
-        found
-            .pop()
-            .unwrap_or_else(|| error::raise(errors::bad_edges()))
+        found.pop()
     }
 }

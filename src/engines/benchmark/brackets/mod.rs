@@ -6,11 +6,16 @@
 //! `view.sql`. [`existing`] finds the views again, and [`consent`] lets an undo check their
 //! consents. [`rules`] and [`migrations`] keep a view from reading a table or column that a
 //! migration has replaced.
+//!
+//! A benchmark with the [`option`] `brackets` publishes the same statistics instead of blocks.
+//! [`source`] computes them at each read. Both kinds share the SQL of [`statistics_query`].
 
 pub mod consent;
 pub mod create;
 mod edges;
 pub mod existing;
 pub mod migrations;
+pub mod option;
 pub mod rules;
+pub mod source;
 mod statistics_query;

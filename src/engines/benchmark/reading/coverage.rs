@@ -9,7 +9,7 @@ use super::read::{GroupStatistics, HiddenReason, LabelTexts, PublishedBenchmark,
 use crate::engines::benchmark::publish::distribution::{self, BucketedValue};
 use crate::engines::benchmark::publish::labels::least_for_total;
 use crate::pg::catalog;
-use crate::pg::query;
+use crate::pg::query::{self, Record};
 use pgrx::prelude::*;
 use pgrx::{AnyNumeric, JsonB};
 use std::collections::BTreeMap;
@@ -33,6 +33,12 @@ SELECT dimensions, 0, CASE WHEN rests_until > now() THEN rests_until::date END A
     WHERE (block IS NULL OR EXISTS (SELECT FROM <withdrawn> WHERE subject IS NULL) OR block IN (TABLE hidden))
       AND ($1 OR CASE WHEN block IS NULL THEN former IS NULL
                       ELSE (SELECT buckets[1] <> ANY (buckets) FROM <blocks> WHERE block = one.block) END)) AS person
+GROUP BY dimensions, day ORDER BY day NULLS FIRST";
+
+/// Returns the columns of [`PEOPLE`] for a benchmark with the option `brackets`. Everybody counts as
+/// waiting, so that a group returns on the day on which k of its people are out of their cooldown.
+const PEOPLE_IN_BRACKETS: &str = "
+SELECT dimensions, count(*), back_at::date AS day, count(*), NULL::float8[] FROM (<people>) AS person
 GROUP BY dimensions, day ORDER BY day NULLS FIRST";
 
 const EQUAL_VALUES: &str = "equal values";
@@ -101,7 +107,7 @@ fn groups(
     with_unanimous: bool,
 ) -> BTreeMap<LabelTexts, CoveredGroup> {
     let mut groups: BTreeMap<LabelTexts, CoveredGroup> = BTreeMap::new();
-    query::for_each(&benchmark.sql(PEOPLE), &[with_unanimous.into()], |row| {
+    let add = |row: &Record| {
         let tried: Vec<_> = row
             .value::<Vec<f64>>(5)
             .into_iter()
@@ -117,7 +123,11 @@ fn groups(
             group.waiting += row.value::<i64>(4);
             group.tried.extend_from_slice(&tried);
         }
-    });
+    };
+    match benchmark.brackets() {
+        Some(brackets) => brackets.for_each(PEOPLE_IN_BRACKETS, add),
+        None => query::for_each(&benchmark.sql(PEOPLE), &[with_unanimous.into()], add),
+    }
     groups
 }
 

@@ -9,6 +9,7 @@
 //! statistics.
 
 use super::statistics::{Histogram, QUANTILES, Rules, round};
+use crate::engines::benchmark::brackets::{self, source::SourceBrackets};
 use crate::engines::benchmark::changes::hidden;
 use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::BenchmarkName;
@@ -21,7 +22,7 @@ use crate::{error, settings};
 use pgrx::prelude::*;
 use pgrx::{AnyNumeric, JsonB};
 use std::collections::{BTreeMap, BTreeSet};
-use std::{cmp::Reverse, iter::zip};
+use std::iter::zip;
 
 /// A label or a group: the series, if the benchmark has series, and then each dimension's value, or
 /// `None` for any value.
@@ -35,6 +36,8 @@ pub struct PublishedBenchmark {
     pub rules: Rules,
     pub shows_unanimous: bool,
     min_coverage: f64,
+    /// The option `brackets`. If it is set, there are no blocks, and readers get brackets instead.
+    edges: Option<String>,
 }
 
 /// The sums over the blocks of a group.
@@ -103,6 +106,8 @@ LEFT JOIN (SELECT block, array_agg(writer) AS writers FROM hit GROUP BY block) A
 
 const SIZES: &str = "SELECT dimensions, people FROM <groups> WHERE people > 0";
 
+const SIZES_IN_BRACKETS: &str = "SELECT dimensions, count(*) FROM (<people>) AS person GROUP BY 1";
+
 impl PublishedBenchmark {
     /// Reads the definition, and runs `work` as the benchmark's owner. Returns no rows if
     /// `<name>_source` was dropped, or if `<name>_benchmark` is missing or empty.
@@ -119,6 +124,7 @@ impl PublishedBenchmark {
             let has_series = name.has_series();
             let shows_unanimous = options::shows_unanimous(name);
             let min_coverage = options::min_coverage(name);
+            let edges = brackets::option::value(name);
             let series = has_series.then(|| series::COLUMN.to_owned());
             let mut found = name.rows(definition, &[], |row| PublishedBenchmark {
                 name: name.clone(),
@@ -130,6 +136,7 @@ impl PublishedBenchmark {
                 has_series,
                 shows_unanimous,
                 min_coverage,
+                edges: edges.clone(),
                 rules: Rules {
                     k: row.value(2),
                     band: row.value(3),
@@ -138,6 +145,10 @@ impl PublishedBenchmark {
             });
             found.pop().map(work).unwrap_or_default()
         })
+    }
+
+    pub fn brackets(&self) -> Option<SourceBrackets<'_>> {
+        Some(SourceBrackets::of(self, self.edges.as_ref()?))
     }
 
     pub fn sql(&self, statement: &str) -> String {
@@ -187,12 +198,40 @@ impl PublishedBenchmark {
         &self,
         counts_missing: bool,
     ) -> Vec<(LabelTexts, Result<GroupStatistics, HiddenReason>)> {
-        let Rules { k, band, step } = self.rules;
+        let brackets = self.brackets();
+        let groups = match &brackets {
+            Some(brackets) => brackets
+                .statistics()
+                .into_iter()
+                .map(|group| (group, None))
+                .collect(),
+            None => self.statistics_of_blocks(),
+        };
+        let sizes = (counts_missing || self.min_coverage > 0.0).then(|| self.sizes(brackets));
+
+        let mut statistics = Vec::new();
+        for (mut group, hidden) in groups {
+            let people = group.people;
+            let size = sizes.as_ref().and_then(|sizes| sizes.get(&group.label));
+            group.missing = size.map_or(0, |size| (size - people).max(0));
+            group.contributors = people / self.rules.band * self.rules.band;
+
+            let share = people as f64 / (people + group.missing) as f64;
+            let hidden =
+                hidden.or((share < self.min_coverage).then_some(HiddenReason::LowCoverage));
+            statistics.push((group.label.clone(), hidden.map_or(Ok(group), Err)));
+        }
+        statistics.sort_by(|(a, _), (b, _)| (self.depth(b), a).cmp(&(self.depth(a), b)));
+        statistics
+    }
+
+    /// Returns each group with at least k people in its blocks, and the reason if it is hidden.
+    fn statistics_of_blocks(&self) -> Vec<(GroupStatistics, Option<HiddenReason>)> {
+        let Rules { k, step, .. } = self.rules;
         let mut groups = self.groups(SUMS);
         if groups.is_empty() {
             groups = self.groups(SUMS_LESS_HIDDEN);
         }
-        let sizes = (counts_missing || self.min_coverage > 0.0).then(|| self.sizes());
 
         // With tables older than 0.4.0, a group that is too small for a median reports its average
         // instead, because the `founders` views of those releases expect a median.
@@ -203,16 +242,13 @@ impl PublishedBenchmark {
             if people < k {
                 return None;
             }
-            let size = sizes.as_ref().and_then(|sizes| sizes.get(&label));
-            let missing = size.map_or(0, |size| (size - people).max(0));
 
             let hidden = if sum.is_withheld {
                 Some(HiddenReason::Withheld)
             } else if histogram.is_unanimous() && !self.shows_unanimous {
                 Some(HiddenReason::Unanimous)
             } else {
-                let share = people as f64 / (people + missing) as f64;
-                (share < self.min_coverage).then_some(HiddenReason::LowCoverage)
+                None
             };
 
             let average = Some(f64::try_from(sum.total / people).ok()?);
@@ -223,30 +259,31 @@ impl PublishedBenchmark {
                 median.or(average)
             };
             let statistics = GroupStatistics {
-                label: label.clone(),
+                label,
                 people,
                 sum: average? * people as f64,
-                missing,
-                contributors: people / band * band,
                 values: [average, median, p25, p75, p90].map(|value| Some(round(value?, step))),
                 released_at: sum.released_at,
+                ..GroupStatistics::default()
             };
-            Some((label, hidden.map_or(Ok(statistics), Err)))
+            Some((statistics, hidden))
         });
-
-        let mut statistics: Vec<_> = groups.collect();
-        statistics.sort_by_key(|(label, _)| Reverse(label.iter().flatten().count()));
-        statistics
+        groups.collect()
     }
 
-    /// Counts the people of each group at the last refresh, whether or not they are published.
-    fn sizes(&self) -> BTreeMap<LabelTexts, i64> {
+    /// Counts the people of each group, whether or not they are published. Without `brackets`, they
+    /// are those of the last refresh.
+    fn sizes(&self, brackets: Option<SourceBrackets>) -> BTreeMap<LabelTexts, i64> {
         let mut sizes = BTreeMap::new();
-        query::for_each(&self.name.sql(SIZES), &[], |row| {
+        let add = |row: &Record| {
             for group in self.groups_of(&row.value(1)) {
                 *sizes.entry(group).or_default() += row.value::<i64>(2);
             }
-        });
+        };
+        match brackets {
+            Some(brackets) => brackets.for_each(SIZES_IN_BRACKETS, add),
+            None => query::for_each(&self.name.sql(SIZES), &[], add),
+        }
         sizes
     }
 

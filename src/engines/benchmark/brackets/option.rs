@@ -1,0 +1,166 @@
+//! Switches a benchmark between blocks and brackets, with its option `brackets`. A *block* is a
+//! fixed set of at least k people who are published and suppressed together.
+//!
+//! Nobody may be published both ways within 30 days, because a reader could use people's brackets
+//! to narrow down their values in a block's sum.
+//!
+//! - Setting the option suppresses all blocks. Brackets exclude their members for the *cooldown*.
+//! - Resetting it starts a cooldown for everybody, because nothing records whom the brackets have
+//!   included. Setting it again ends that cooldown, since those people were published in brackets.
+
+use super::edges::Edges;
+use super::source::SourceBrackets;
+use crate::attachment::options;
+use crate::engines::benchmark::changes::{cooldown, queue};
+use crate::engines::benchmark::compat::Layout;
+use crate::engines::benchmark::name::{BenchmarkName, fill_placeholder};
+use crate::engines::benchmark::person_id::IdType;
+use crate::engines::benchmark::publish::statements as sql;
+use crate::engines::benchmark::reading::read::PublishedBenchmark;
+use crate::engines::benchmark::setup::{definition, views};
+use crate::error::{self, brackets as errors};
+use crate::pg::query;
+use crate::pg::transaction::subtransaction::attempt;
+use pgrx::PgLogLevel;
+use pgrx::pg_sys::Oid;
+
+pub const NAME: &str = "brackets";
+
+/// The copy of a reset option. Removing the copy would drop a trigger, and block all readers.
+const OFF: &str = "off";
+
+/// The key of a row in `<name>_memory` that ends together with the cooldown for everybody, if only
+/// the reset of the option has caused that cooldown.
+const AFTER_BRACKETS: &str = "'00000000-0000-0000-0000-000000000001'::uuid";
+
+/// Must run before the cooldown for everybody starts, to see whether one is already in effect.
+const MARK_COOLDOWN: &str = "
+DELETE FROM <memory> WHERE person = <after_brackets>;
+INSERT INTO <memory> SELECT <after_brackets>, now() + <cooldown>
+WHERE NOT EXISTS (SELECT FROM <memory> WHERE person = <everybody> AND rests_until > now())";
+
+/// Ends a marked cooldown, also for the people to whom a refresh has copied it. `<name>_memory`
+/// still has the cooldowns that they had before.
+const END_MARKED_COOLDOWN: &str = "
+WITH mark AS (DELETE FROM <memory> WHERE person = <after_brackets> RETURNING rests_until),
+ended AS (DELETE FROM <memory> WHERE person = <everybody> AND rests_until = (TABLE mark) RETURNING rests_until)
+DELETE FROM <people> WHERE block IS NULL AND rests_until = (TABLE ended)";
+
+const HAS_COOLDOWNS: &str = "SELECT EXISTS (SELECT FROM <memory> WHERE rests_until > now())";
+
+const DISCARD_REPORTS: &str = "
+DELETE FROM <queue> WHERE true;
+DELETE FROM <withdrawn> WHERE true;
+DELETE FROM <memory> WHERE rests_until <= now()";
+
+/// Returns the edges as an array literal, if the benchmark publishes brackets.
+pub fn value(name: &BenchmarkName) -> Option<String> {
+    match name.oid("") {
+        Some(view) => options::stored(view, NAME),
+        None => copy(name),
+    }
+}
+
+/// Reads the option's copy on the table `<name>_benchmark`. Options are dropped with their view, so
+/// without the copy, repairing a dropped view would publish the same people in blocks.
+fn copy(name: &BenchmarkName) -> Option<String> {
+    options::stored(name.oid("benchmark")?, NAME).filter(|edges| edges != OFF)
+}
+
+fn store_copy(name: &BenchmarkName, edges: Option<&str>) {
+    let edges = edges.unwrap_or(OFF).to_owned();
+    options::store_without_hook(name.required("benchmark"), NAME, Some(edges));
+}
+
+/// Converts valid edges to their stored form, so that `{0, 20.0, 40}` equals `{0,20,40}`.
+pub fn parse(edges: &str) -> Option<String> {
+    let trimmed = "SELECT ARRAY(SELECT trim_scale(unnest($1::numeric[])))::text";
+    attempt(|| Edges::parse(edges, false)).ok()??;
+    query::value(trimmed, &[edges.into()])
+}
+
+/// Describes the edges for the benchmark's type of values. Returns `None` if a bracket is too
+/// narrow for integers.
+pub(super) fn edges_for_values(name: &BenchmarkName, edges: &str) -> Option<Edges> {
+    let is_integer = IdType::of(views::value_type(name)) == Some(IdType::Integer);
+    Edges::parse(edges, is_integer)
+}
+
+fn require_fit(name: &BenchmarkName, edges: &str) {
+    if edges_for_values(name, edges).is_none() {
+        error::raise(errors::too_narrow(&name.view()));
+    }
+}
+
+/// Applies a change of the option.
+pub fn switch(view: Oid, former: Option<&str>) {
+    let Some(name) = BenchmarkName::of_view(view) else {
+        return;
+    };
+    let edges = value(&name);
+    // A create call that has replaced the view sets its options again, which changes nothing.
+    if former.is_none() && edges == copy(&name) {
+        return;
+    }
+
+    name.owner_switch().run(|| {
+        definition::restore(&name);
+        query::execute_ddl(&name.sql(sql::WAIT_FOR_REFRESH));
+        store_copy(&name, edges.as_deref());
+        let Some(edges) = &edges else {
+            return switch_to_blocks(&name);
+        };
+
+        require_fit(&name, edges);
+        if former.is_some() {
+            error::benchmark::changed_edges(&name.view()).report(PgLogLevel::WARNING);
+        } else {
+            switch_to_brackets(&name);
+        }
+        let check = |benchmark| vec![SourceBrackets::of(&benchmark, edges).is_inaccurate()];
+        if PublishedBenchmark::open(&name, check) == [true] {
+            errors::inaccurate(&name.view()).report(PgLogLevel::WARNING);
+        }
+    });
+}
+
+fn switch_to_brackets(name: &BenchmarkName) {
+    execute_with_mark(name, END_MARKED_COOLDOWN);
+    cooldown::suppress_all_blocks(name);
+    if name.layout() >= Layout::V0_4 {
+        query::execute_ddl(&name.sql("UPDATE <benchmark> SET ambiguous_people = 0 WHERE one"));
+    }
+    if query::is_true(&name.sql(HAS_COOLDOWNS), &[]) {
+        errors::switched_on(&name.view()).report(PgLogLevel::NOTICE);
+    }
+}
+
+fn switch_to_blocks(name: &BenchmarkName) {
+    // There are no blocks, but this also makes the next refresh read the whole source.
+    cooldown::suppress_all_blocks(name);
+    execute_with_mark(name, MARK_COOLDOWN);
+    cooldown::start_for_everybody(name);
+    errors::switched_off(&name.view()).report(PgLogLevel::NOTICE);
+}
+
+fn execute_with_mark(name: &BenchmarkName, statement: &str) {
+    let statement = fill_placeholder(statement, "after_brackets", AFTER_BRACKETS);
+    query::execute_ddl(&name.sql(&statement));
+}
+
+/// Checks the option against the source of a repeated create call, and reports that it is kept.
+pub fn keep_after_create(name: &BenchmarkName) {
+    if let Some(edges) = value(name) {
+        require_fit(name, &edges);
+        store_copy(name, Some(&edges));
+        errors::kept(&name.view(), &edges).report(PgLogLevel::NOTICE);
+    }
+}
+
+/// Refreshes a benchmark with brackets, which stores nothing about people but their cooldowns. The
+/// caller must have locked the row of `<name>_benchmark`.
+pub fn refresh(name: &BenchmarkName) {
+    queue::flush();
+    query::execute_ddl(&name.sql(DISCARD_REPORTS));
+    query::execute_ddl(&name.sql(sql::FINISH));
+}

@@ -1,0 +1,124 @@
+//! Computes the statistics of a benchmark with the option `brackets` from its source, at each read.
+//!
+//! A source is any query, and its errors can quote a person's value, as a failed cast does. So no
+//! message of the source reaches the reader, and a failing source publishes nothing.
+
+use super::option;
+use super::statistics_query::{IS_FAR, STATISTICS, StatisticsQuery};
+use crate::engines::benchmark::name::fill_placeholder;
+use crate::engines::benchmark::reading::read::{GroupStatistics, PublishedBenchmark};
+use crate::engines::benchmark::setup::anonymous;
+use crate::error::brackets as errors;
+use crate::pg::context::with_settings;
+use crate::pg::query::{self, Record, Snapshot};
+use crate::pg::rows::array;
+use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
+use crate::text::template::substitute;
+use pgrx::datum::Uuid;
+use pgrx::pg_sys::panic::ErrorReport;
+use pgrx::prelude::*;
+
+const COOLDOWNS: &str = "SELECT person, rests_until FROM <memory> WHERE rests_until > now()";
+
+/// Returns each consenting person's latest row in each series. $1 and $2 are the keys and the ends
+/// of the cooldowns.
+const PEOPLE: &str = "
+WITH cooldown (person, rests_until) AS (SELECT * FROM unnest($1, $2))
+SELECT <inputs> dimensions, exact, width_bucket(exact, <inner_edges>) + 1 AS bracket, back_at,
+       CASE WHEN back_at IS NULL THEN 'included' ELSE 'in cooldown' END AS state
+FROM (SELECT DISTINCT ON (<key>) <key>, dimensions COLLATE \"C\", value::numeric AS exact
+      FROM <consenting> AS source ORDER BY <key>, <latest_first>) AS latest
+LEFT JOIN cooldown AS own ON own.person = <hash>,
+LATERAL (SELECT greatest(own.rests_until, (SELECT rests_until FROM cooldown WHERE person = <everybody>))) AS ending (back_at)";
+
+/// The caller must have switched to the benchmark's owner.
+pub struct SourceBrackets<'a> {
+    benchmark: &'a PublishedBenchmark,
+    /// `None` if the values have become integers, for which a bracket is too narrow.
+    query: Option<StatisticsQuery>,
+}
+
+impl<'a> SourceBrackets<'a> {
+    pub fn of(benchmark: &'a PublishedBenchmark, edges: &str) -> SourceBrackets<'a> {
+        let name = &benchmark.name;
+        let count = benchmark.columns.len();
+        let query = option::edges_for_values(name, edges).map(|edges| {
+            let input = |index| format!("dimensions[{}] AS d{index}, ", index + 1);
+            let inputs: String = (0..count).map(input).collect();
+            let people = fill_placeholder(PEOPLE, "inputs", &inputs);
+            let people = substitute(&people, &[("<inner_edges>", &edges.inner)]);
+            StatisticsQuery {
+                people: name.sql(&anonymous::exclude(name, &people)),
+                dimensions: (0..count).map(|index| format!("d{index}")).collect(),
+                edges,
+                k: benchmark.rules.k,
+                band: 1,
+            }
+        });
+        SourceBrackets { benchmark, query }
+    }
+
+    /// Returns the groups of at least k people, without rounding their `contributors`.
+    pub fn statistics(&self) -> Vec<GroupStatistics> {
+        let count = self.benchmark.columns.len();
+        let mut groups = Vec::new();
+        self.for_each(STATISTICS, |row| {
+            let number = |column| f64::try_from(row.get::<AnyNumeric>(count + column)?).ok();
+            groups.push(GroupStatistics {
+                label: (1..=count).map(|column| row.text(column)).collect(),
+                people: row.value(count + 1),
+                values: [number(2), number(3), None, None, None],
+                ..GroupStatistics::default()
+            });
+        });
+        // Each series has its own total, and there is none over all of them.
+        groups.retain(|group| !self.benchmark.has_series || group.label[0].is_some());
+        groups
+    }
+
+    pub fn is_inaccurate(&self) -> bool {
+        let query = self.query.as_ref();
+        let mut is_inaccurate = query.is_some_and(|query| query.edges.has_wide_bracket);
+        self.for_each(IS_FAR, |row| is_inaccurate |= row.value::<bool>(1));
+        is_inaccurate
+    }
+
+    /// Returns the reason why the benchmark publishes nothing, if its source cannot be read.
+    pub fn failure(&self) -> Option<ErrorReport> {
+        self.try_for_each(STATISTICS, |_| ()).err()
+    }
+
+    /// Runs a query in which `<people>` stands for [`PEOPLE`]. A failure becomes a warning. The
+    /// query must aggregate the people, so that it returns no row before it has read them all.
+    pub fn for_each(&self, template: &str, read: impl FnMut(&Record)) {
+        if let Err(failure) = self.try_for_each(template, read) {
+            failure.report(PgLogLevel::WARNING);
+        }
+    }
+
+    fn try_for_each(&self, template: &str, read: impl FnMut(&Record)) -> Result<(), ErrorReport> {
+        let name = &self.benchmark.name;
+        let Some(query) = &self.query else {
+            return Err(errors::too_narrow(&name.view()));
+        };
+
+        // The option comes from the latest catalog. A reader's own snapshot can be older, and would
+        // lack the cooldowns that began when the option was set.
+        let cooldown =
+            |row: &Record| -> (Uuid, TimestampWithTimeZone) { (row.required(1), row.required(2)) };
+        let cooldowns = Snapshot::Latest.run(|| name.rows(COOLDOWNS, &[], cooldown));
+        let arguments = [
+            array::of(cooldowns.iter().map(|(person, _)| *person)),
+            array::of(cooldowns.iter().map(|(_, end)| *end)),
+        ];
+
+        let run = || query::for_each(&query.sql(template), &arguments, read);
+        let quietly = || with_settings(&[(c"client_min_messages", "error")], run);
+        attempt(quietly).map_err(|failure| match sql_error_code(&failure) {
+            PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE
+            | PgSqlErrorCode::ERRCODE_T_R_DEADLOCK_DETECTED
+            | PgSqlErrorCode::ERRCODE_T_R_SERIALIZATION_FAILURE => failure.rethrow(),
+            _ => errors::failing_source(&name.view(), &name.sql("<source>")),
+        })
+    }
+}
