@@ -16,6 +16,13 @@ use std::rc::Rc;
 
 /// A batch fills a few pages, and stays in the processor's cache.
 const ROWS_PER_BATCH: usize = 200;
+/// REINDEX has a fixed cost, such as for a new file, that fewer rows do not make up for.
+const FEWEST_ROWS_FOR_REINDEX: usize = 2_000;
+
+enum IndexTiming {
+    WithEachRow,
+    Afterwards,
+}
 
 /// Inserts a row for each item. `values` gives the columns `names`, and runs in memory that is
 /// freed with each batch.
@@ -25,12 +32,42 @@ pub fn insert_all<'a, T, const COLUMNS: usize>(
     items: &[T],
     values: impl Fn(&T) -> [DatumWithOid<'a>; COLUMNS],
 ) {
+    insert(table, names, items, values, IndexTiming::WithEachRow);
+}
+
+/// Works like [`insert_all`] for an empty table. If this transaction has created the table, its
+/// indexes are built after the rows, which is faster. No other session can be using them then.
+pub fn fill<'a, T, const COLUMNS: usize>(
+    table: Oid,
+    names: &'static [&'static str; COLUMNS],
+    items: &[T],
+    values: impl Fn(&T) -> [DatumWithOid<'a>; COLUMNS],
+) {
+    let timing = if items.len() < FEWEST_ROWS_FOR_REINDEX {
+        IndexTiming::WithEachRow
+    } else {
+        IndexTiming::Afterwards
+    };
+    insert(table, names, items, values, timing);
+}
+
+fn insert<'a, T, const COLUMNS: usize>(
+    table: Oid,
+    names: &'static [&'static str; COLUMNS],
+    items: &[T],
+    values: impl Fn(&T) -> [DatumWithOid<'a>; COLUMNS],
+    timing: IndexTiming,
+) {
     let described = open_table::lock(table, &[]);
     if !described.allows_direct_insert() {
         return insert_each(table, names, items, values);
     }
 
     let insert = BulkInsert::of(table, OpenTable::open(described), names);
+    let skipped = match timing {
+        IndexTiming::WithEachRow => Vec::new(),
+        IndexTiming::Afterwards => insert.table.skip_new_indexes(),
+    };
     for batch in items.chunks(ROWS_PER_BATCH) {
         let evaluator = DefaultEvaluator::new();
         let rows = batch
@@ -41,6 +78,10 @@ pub fn insert_all<'a, T, const COLUMNS: usize>(
             .write_row(|| insert.store(&mut rows.collect::<Vec<_>>()));
     }
     insert.table.close();
+
+    for index in skipped.into_iter().filter_map(lookup::RelationName::of) {
+        query::execute_ddl(&format!("REINDEX INDEX {index}"));
+    }
 }
 
 fn insert_each<'a, T, const COLUMNS: usize>(

@@ -267,6 +267,32 @@ impl OpenTable {
         }
     }
 
+    /// Closes the indexes of a plain table that this transaction has created, so that writes skip
+    /// them. Returns them, and the caller must run REINDEX on each after [`OpenTable::close`].
+    ///
+    /// Partial indexes stay open, because rebuilding one would read all rows for few entries. So
+    /// does an index that a running query has open, which REINDEX would refuse.
+    pub fn skip_new_indexes(&self) -> Vec<Oid> {
+        let executor = &self.executor;
+        let mut skipped = Vec::new();
+        // SAFETY: the relation is open, and the arrays of `target` have an element for each index.
+        // ExecInsertIndexTuples ignores a NULL among them. `rd_createSubid` is 0 unless the current
+        // transaction has created the relation.
+        unsafe {
+            if !self.is_plain() || (*self.relation).rd_createSubid == 0 {
+                return skipped;
+            }
+            for (i, index) in executor.indexes.iter().enumerate() {
+                let open = (*(*executor.target).ri_IndexRelationDescs.add(i)).as_ref();
+                if index.predicate.is_null() && open.is_some_and(|open| open.rd_refcnt == 1) {
+                    executor.close_index(i);
+                    skipped.push(index.oid);
+                }
+            }
+        }
+        skipped
+    }
+
     /// Runs `write` in the executor's per-tuple memory context, and resets that afterwards.
     pub fn write_row(&self, write: impl FnOnce()) {
         pgrx::check_for_interrupts!();

@@ -14,7 +14,7 @@ use crate::engines::benchmark::name::BenchmarkName;
 use crate::engines::benchmark::options;
 use crate::engines::benchmark::publish::scan::OutsideRange;
 use crate::engines::benchmark::reading::read::{GroupStatistics, LabelTexts, PublishedBenchmark};
-use crate::engines::benchmark::reading::statistics::round;
+use crate::engines::benchmark::reading::statistics::{Histogram, round};
 use crate::error;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
@@ -79,6 +79,22 @@ pub struct WrongTotal {
     /// The total's relative error in thousandths, rounded up. It lets `status()` ignore a stored
     /// verdict once `max_error` is raised to that value.
     permille: u32,
+}
+
+/// What a refresh has learned from reading the whole source, so that it need not be read again.
+pub struct SourceFacts {
+    pub outside: OutsideRange,
+    /// The exact values of all people, after the first build of a benchmark without series.
+    pub values: Option<Histogram>,
+}
+
+impl From<OutsideRange> for SourceFacts {
+    fn from(outside: OutsideRange) -> SourceFacts {
+        SourceFacts {
+            outside,
+            values: None,
+        }
+    }
 }
 
 pub type WrongTotals = BTreeMap<LabelTexts, WrongTotal>;
@@ -172,9 +188,9 @@ pub fn apply_verdicts(name: &BenchmarkName, wrong: &mut WrongTotals) {
 /// Computes and stores the verdicts at the end of a full refresh. An error, as from a source that
 /// fails for a row outside the range, becomes a warning and does not stop the refresh. A
 /// cancellation, lock timeout or deadlock does.
-pub fn store_verdicts(name: &BenchmarkName, outside: OutsideRange) {
+pub fn store_verdicts(name: &BenchmarkName, facts: SourceFacts) {
     let found = attempt_unless_locked(|| {
-        PublishedBenchmark::open(name, |benchmark| verdicts(benchmark, outside))
+        PublishedBenchmark::open(name, |benchmark| verdicts(benchmark, facts))
     });
     match (found, view(name)) {
         (Ok(found), Some(view)) if found != stored(name) => VERDICTS.store_finding(&view, &found),
@@ -185,18 +201,28 @@ pub fn store_verdicts(name: &BenchmarkName, outside: OutsideRange) {
     }
 }
 
-fn verdicts(benchmark: PublishedBenchmark, outside: OutsideRange) -> Verdicts {
-    let truths = match outside {
-        // No value is outside the range, and `status()` reads the exact values of a small benchmark
-        // itself. So it needs no verdicts.
-        OutsideRange::Absent if truth::is_small(&benchmark) => return Verdicts::new(),
-        OutsideRange::Absent => truth::exact_totals(&benchmark),
-        OutsideRange::Possible => truth::with_outside(&benchmark, truth::exact_totals(&benchmark)),
+fn verdicts(benchmark: PublishedBenchmark, facts: SourceFacts) -> Verdicts {
+    // If no value is outside the range, `status()` needs no verdicts for a small benchmark, whose
+    // exact values it reads itself.
+    if facts.outside == OutsideRange::Absent && truth::is_small(&benchmark) {
+        return Verdicts::new();
+    }
+
+    let mut truths = match facts.values {
+        Some(values) => truth::of_total(&benchmark, values),
+        None => truth::exact_totals(&benchmark),
     };
+    if facts.outside == OutsideRange::Possible {
+        truths = truth::with_outside(&benchmark, truths);
+    }
 
     let published = published(&benchmark);
     let exact = judge(&benchmark, &published, &truths);
-    let quick = judge(&benchmark, &published, &truth::at_last_refresh(&benchmark));
+    let quick = judge(
+        &benchmark,
+        &published,
+        &truth::totals_at_last_refresh(&benchmark),
+    );
     let mut verdicts = Verdicts::new();
     for label in truths.into_keys() {
         let verdict = exact.get(&label).copied();

@@ -33,10 +33,15 @@ WHERE num_nulls(VARIADIC wider.dimensions) > 0 AND person.dimensions <> label";
 /// Counts the people per combination and exact value, which requires reading every person.
 const EXACT: &str = "SELECT dimensions, value, count(*) FROM <people> GROUP BY 1, 2";
 
-/// Counts the people per series and exact value. Grouping by one element of `dimensions` is much
-/// faster than grouping by the array.
+/// Counts the people per series and exact value. Grouping by `dimensions` would be much slower.
 const EXACT_BY_SERIES: &str = "
-SELECT ARRAY[dimensions[<series>]], value, count(*) FROM <people> GROUP BY dimensions[<series>], 2";
+SELECT ARRAY[series], value, count
+FROM (SELECT <series_name>::text AS series, value, count(*) FROM <people> GROUP BY 1, 2) AS bin";
+
+/// Counts the people per series and rounded value.
+const ROUNDED_BY_SERIES: &str = "
+SELECT ARRAY[series], bucket, count
+FROM (SELECT dimensions[<series>] AS series, bucket, sum(count)::bigint AS count FROM (<present>) AS bin GROUP BY 1, 2) AS bin";
 
 /// For a benchmark with more people, [`at_last_refresh`] uses the rounded values of the published
 /// histograms instead of reading all of `<name>_people`. A person counts once per series.
@@ -84,7 +89,31 @@ pub fn from_source(benchmark: &PublishedBenchmark) -> Truths {
 /// group. Values outside the range are missing.
 pub fn exact_totals(benchmark: &PublishedBenchmark) -> Truths {
     let query = by_combination(EXACT_BY_SERIES);
-    let mut combinations = benchmark.name.rows(&query, &[], combination);
+    by_series(benchmark, benchmark.name.rows(&query, &[], combination))
+}
+
+/// Returns what [`at_last_refresh`] has for the total of each series, and for no smaller group.
+pub fn totals_at_last_refresh(benchmark: &PublishedBenchmark) -> Truths {
+    if is_small(benchmark) {
+        return exact_totals(benchmark);
+    }
+    let query = by_combination(ROUNDED_BY_SERIES);
+    by_series(
+        benchmark,
+        benchmark.name.indexed_rows(&query, &[], combination),
+    )
+}
+
+/// Returns the result of [`exact_totals`] for a benchmark without series, whose values are known.
+pub fn of_total(benchmark: &PublishedBenchmark, values: Histogram) -> Truths {
+    let mut totals = Vec::new();
+    if values.people() > 0 {
+        totals.push((Vec::new(), values.bins().collect()));
+    }
+    by_series(benchmark, totals)
+}
+
+fn by_series(benchmark: &PublishedBenchmark, mut combinations: Vec<CombinationCounts>) -> Truths {
     for (label, _) in &mut combinations {
         label.resize(benchmark.columns.len(), None);
     }

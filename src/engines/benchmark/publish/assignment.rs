@@ -17,7 +17,7 @@ use pgrx::datum::DatumWithOid;
 /// Returns the highest block number in use, and a random seed for shuffling people.
 const LAST_BLOCK: &str = "SELECT coalesce(max(block), 0), random() FROM <blocks>";
 
-const BLOCK_COLUMNS: &[&str; 6] = &[
+pub const BLOCK_COLUMNS: &[&str; 6] = &[
     "block",
     "label",
     "members",
@@ -61,8 +61,7 @@ pub struct BlockAssigner<'a> {
     pub seed: u64,
     /// The highest block number in use. The next block gets this number plus one.
     last: i32,
-    /// The blocks that are inserted into `<name>_blocks`, but not yet added to the sums in
-    /// `<name>_groups`, which readers see.
+    /// The new blocks that are not yet added to the sums in `<name>_groups`, which readers see.
     formed: Vec<i32>,
 }
 
@@ -105,54 +104,48 @@ impl<'a> BlockAssigner<'a> {
 
     /// Inserts blocks that contain all the `people` at `indexes`. Returns false, and inserts
     /// nothing, if the assignment fails. `label` is an array literal, such as `{"Oslo",NULL}`.
-    pub fn form(
+    fn form(
         &mut self,
         (series, label): (&Series, &str),
         people: &mut [Candidate],
         indexes: &[usize],
     ) -> bool {
-        let blocks = self.blocks;
-        let values: Vec<_> = indexes.iter().map(|one| people[*one].value).collect();
-        let is_fit = |block: &[BucketedValue]| blocks.is_fit(series, block);
-        let assigned = distribution::split_evenly(&values, blocks.k as usize, self.seed, is_fit);
+        let assigned = self.split(series, people, indexes);
         if assigned.is_empty() {
             return false;
         }
 
-        for block in &assigned {
-            self.last += 1;
-            self.formed.push(self.last);
-            for i in block {
-                people[indexes[*i]].block = Some(self.last);
-            }
-        }
-        self.store(label, &assigned, |i| &people[indexes[i]]);
+        let label = typed_datum::text_array(label);
+        let table = self.blocks.name.required("blocks");
+        insert_all(table, BLOCK_COLUMNS, &assigned, |members| {
+            block_row(self.blocks, &label, people, members)
+        });
         true
     }
 
-    /// Inserts a row into `<name>_blocks` for each list in `assigned`. The lists contain the
-    /// members' indexes, which `person` resolves.
-    fn store<'p>(
-        &self,
-        label: &str,
-        assigned: &[Vec<usize>],
-        person: impl Fn(usize) -> &'p Candidate,
-    ) {
-        let table = self.blocks.name.required("blocks");
-        let label = typed_datum::text_array(label);
-        insert_all(table, BLOCK_COLUMNS, assigned, |block| {
-            let members = || block.iter().map(|i| person(*i));
-            [
-                person(block[0]).block.into(),
-                typed_datum::shared(&label),
-                self.blocks
-                    .id_type
-                    .array(Some(members().map(|one| &one.subject))),
-                rows::array::of(members().map(|one| one.value.bucket)),
-                typed_datum::numeric(members().map(|one| one.value.exact).sum()),
-                typed_datum::now(),
-            ]
-        });
+    /// Splits all the `people` at `indexes` into blocks, and numbers these. Returns the indexes of
+    /// each block's members, or no block if the assignment fails. Writes no table.
+    pub fn split(
+        &mut self,
+        series: &Series,
+        people: &mut [Candidate],
+        indexes: &[usize],
+    ) -> Vec<Vec<usize>> {
+        let blocks = self.blocks;
+        let values: Vec<_> = indexes.iter().map(|one| people[*one].value).collect();
+        let is_fit = |block: &[BucketedValue]| blocks.is_fit(series, block);
+        let mut assigned =
+            distribution::split_evenly(&values, blocks.k as usize, self.seed, is_fit);
+
+        for block in &mut assigned {
+            self.last += 1;
+            self.formed.push(self.last);
+            for member in block {
+                *member = indexes[*member];
+                people[*member].block = Some(self.last);
+            }
+        }
+        assigned
     }
 
     /// Publishes the blocks formed since the last call: stores each member's block in
@@ -162,6 +155,24 @@ impl<'a> BlockAssigner<'a> {
         self.blocks.change(ASSIGN_MEMBERS, &formed);
         self.blocks.publish(&formed, 1);
     }
+}
+
+/// Returns the [`BLOCK_COLUMNS`] of the block that has the `people` at the indexes `members`.
+pub fn block_row<'a>(
+    blocks: &Blocks,
+    label: &DatumWithOid<'a>,
+    people: &[Candidate],
+    members: &[usize],
+) -> [DatumWithOid<'a>; 6] {
+    let all = || members.iter().map(|index| &people[*index]);
+    [
+        people[members[0]].block.into(),
+        typed_datum::shared(label),
+        blocks.id_type.array(Some(all().map(|one| &one.subject))),
+        rows::array::of(all().map(|one| one.value.bucket)),
+        typed_datum::numeric(all().map(|one| one.value.exact).sum()),
+        typed_datum::now(),
+    ]
 }
 
 pub fn array<T, V: pgrx::IntoDatum>(items: &[T], value: impl Fn(&T) -> V) -> DatumWithOid<'static> {

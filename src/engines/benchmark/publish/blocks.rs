@@ -26,9 +26,8 @@ pub struct Blocks<'a> {
     /// The minimum block size. It is at least 3, because two people could each derive the other's
     /// value.
     pub k: i64,
-    /// The benchmark has a `minimum` and a `maximum`, so a block may be published even if one or
-    /// two values make up nearly all of its sum.
-    pub is_bounded: bool,
+    /// Values are rounded to multiples of this. `None` if the benchmark has no range.
+    pub step: Option<f64>,
     shows_unanimous: bool,
     /// The usual answer of each series that has one. It is computed on first use, because most
     /// refreshes never need it.
@@ -39,24 +38,30 @@ impl Blocks<'_> {
     /// Reads k and the rounding from `<name>_benchmark`, or returns `None` if that table is empty.
     /// The caller must have locked its row against other refreshes.
     pub fn open(name: &BenchmarkName, shows_unanimous: bool) -> Option<Blocks<'_>> {
-        let rules = "SELECT greatest(<k>, 3), step IS NOT NULL FROM <benchmark>";
-        let read = |row: &Record| (row.value(1), row.value(2));
-        let (k, is_bounded) = name.rows(rules, &[], read).pop()?;
+        let rules = "SELECT greatest(<k>, 3), step FROM <benchmark>";
+        let read = |row: &Record| (row.value(1), row.get(2));
+        let (k, step) = name.rows(rules, &[], read).pop()?;
         Some(Blocks {
             name,
             id_type: name.id_type(),
             k,
-            is_bounded,
+            step,
             shows_unanimous,
             usual: OnceCell::new(),
         })
+    }
+
+    /// Checks whether the benchmark has a `minimum` and a `maximum`. A block may then be published
+    /// even if one or two values make up nearly all of its sum.
+    pub fn is_bounded(&self) -> bool {
+        self.step.is_some()
     }
 
     /// Checks whether a block with these values is safe to publish. It is not if nearly all share
     /// an unusual bucket while the option `unanimous` is `hide`, or if the benchmark has no range
     /// and one or two values dominate the sum.
     pub fn is_fit(&self, series: &Series, values: &[BucketedValue]) -> bool {
-        (self.is_bounded || distribution::is_balanced(values.iter().map(|value| value.exact)))
+        (self.is_bounded() || distribution::is_balanced(values.iter().map(|value| value.exact)))
             && !self.are_too_equal(series, values)
     }
 

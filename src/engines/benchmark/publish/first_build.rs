@@ -5,14 +5,21 @@
 //! *combination* is a person's values in all dimensions, such as `{Oslo,nurse}`. A *bucket* is a
 //! rounded value. Each *series*, such as a survey question, has separate statistics.
 
-use super::assignment::{BlockAssigner, Candidate, array};
+use super::assignment::{BLOCK_COLUMNS, BlockAssigner, Candidate, array, block_row};
 use super::blocks::Blocks;
-use super::distribution;
+use super::distribution::{self, BucketedValue};
 use super::scan::SourceScan;
 use crate::engines::benchmark::person_id::PersonId;
-use crate::pg::direct::bulk_insert::insert_all;
+use crate::engines::benchmark::reading::statistics::Histogram;
+use crate::engines::benchmark::setup::views;
+use crate::pg::direct::bulk_insert;
+use crate::pg::limited::in_scratch_memory;
+use crate::pg::query;
 use crate::pg::rows::typed_datum;
 use rustc_hash::FxHashMap;
+
+/// Limits the memory of the array in which values are passed to SQL for rounding.
+const VALUES_PER_QUERY: usize = 10_000;
 
 /// Inserts a row for each combination in $1, with its number of people from $2. The arrays $5
 /// (buckets) and $6 (counts) contain all histograms one after another, and $3 and $4 have the first
@@ -36,11 +43,18 @@ const PERSON_COLUMNS: &[&str; 6] = &[
 /// A combination as an array literal, such as `{Oslo,nurse}`, with the people who have it.
 type CombinationPeople = (String, Vec<Candidate>);
 
-/// Fills a benchmark that has no series, no people and no cooldowns. Returns the people who have
-/// several source rows with their latest time. Returns `None`, and writes nothing, if a person's
-/// rows have different combinations.
-pub fn fill(blocks: &Blocks, scan: SourceScan) -> Option<Vec<PersonId>> {
-    let (mut combinations, tied) = by_combination(scan)?;
+pub struct Filled {
+    /// The people who have several source rows with their latest time.
+    pub tied: Vec<PersonId>,
+    /// The exact values of all people.
+    pub values: Histogram,
+}
+
+/// Fills a benchmark that has no series, no people and no cooldowns. Returns `None`, and writes
+/// nothing, if a person's rows have different combinations.
+pub fn fill(blocks: &Blocks, scan: SourceScan) -> Option<Filled> {
+    let values = count_values(&scan);
+    let (mut combinations, tied) = by_combination(scan, &round_each(blocks, &values))?;
 
     // Compute the majority's bucket from the scan. `Blocks` would otherwise query the benchmark's
     // tables for it, which are still empty.
@@ -55,25 +69,33 @@ pub fn fill(blocks: &Blocks, scan: SourceScan) -> Option<Vec<PersonId>> {
     });
 
     let mut assigner = BlockAssigner::new(blocks);
-    for (label, candidates) in &mut combinations {
+    let mut formed = Vec::new();
+    for (index, (_, candidates)) in combinations.iter_mut().enumerate() {
         let everybody: Vec<_> = (0..candidates.len()).collect();
         candidates.sort_by_cached_key(|one| distribution::shuffle_key(assigner.seed, &one.subject));
-        assigner.form((&None, label), candidates, &everybody);
+        let assigned = assigner.split(&None, candidates, &everybody);
+        formed.extend(assigned.into_iter().map(|members| (members, index)));
     }
+
+    let labels: Vec<_> = combinations
+        .iter()
+        .map(|(label, _)| typed_datum::text_array(label))
+        .collect();
+    let table = blocks.name.required("blocks");
+    bulk_insert::fill(table, BLOCK_COLUMNS, &formed, |(members, index)| {
+        block_row(blocks, &labels[*index], &combinations[*index].1, members)
+    });
+    drop(formed);
     insert_groups(blocks, &combinations);
 
     let mut people = Vec::new();
     for (index, (_, candidates)) in combinations.iter_mut().enumerate() {
         people.extend(candidates.drain(..).map(|one| (one, index)));
     }
-    // Sort by primary key, which speeds up the index inserts.
+    // Sort by primary key, which speeds up building its index.
     people.sort_unstable_by(|a, b| a.0.subject.order(&b.0.subject));
 
-    let labels: Vec<_> = combinations
-        .iter()
-        .map(|(label, _)| typed_datum::text_array(label))
-        .collect();
-    insert_all(
+    bulk_insert::fill(
         blocks.name.required("people"),
         PERSON_COLUMNS,
         &people,
@@ -88,7 +110,36 @@ pub fn fill(blocks: &Blocks, scan: SourceScan) -> Option<Vec<PersonId>> {
             ]
         },
     );
-    Some(tied)
+    Some(Filled { tied, values })
+}
+
+fn count_values(scan: &SourceScan) -> Histogram {
+    let mut counts: FxHashMap<u64, i64> = FxHashMap::default();
+    for latest in scan.people.values() {
+        *counts.entry(latest.value.to_bits()).or_default() += 1;
+    }
+    let bins = counts
+        .into_iter()
+        .map(|(bits, people)| (f64::from_bits(bits), people));
+    Histogram::new(bins.collect())
+}
+
+/// Maps the bits of each distinct value to its bucket. Rounding to significant digits prints and
+/// parses the number, which is too slow to repeat for each person with the same value.
+fn round_each(blocks: &Blocks, values: &Histogram) -> FxHashMap<u64, f64> {
+    let bucket = views::bucket("value", blocks.step);
+    let statement = format!("SELECT value, {bucket} FROM unnest($1) AS value");
+    let bins: Vec<_> = values.bins().collect();
+
+    let mut buckets = FxHashMap::default();
+    for bins in bins.chunks(VALUES_PER_QUERY) {
+        in_scratch_memory(|| {
+            query::for_each(&statement, &[array(bins, |(value, _)| *value)], |row| {
+                buckets.insert(row.value::<f64>(1).to_bits(), row.value(2));
+            });
+        });
+    }
+    buckets
 }
 
 fn insert_groups(blocks: &Blocks, combinations: &[CombinationPeople]) {
@@ -119,7 +170,10 @@ fn insert_groups(blocks: &Blocks, combinations: &[CombinationPeople]) {
 
 /// Returns each combination with the latest values of its people, and the people who have several
 /// rows with their latest time. Returns `None` if a person's rows have different combinations.
-fn by_combination(scan: SourceScan) -> Option<(Vec<CombinationPeople>, Vec<PersonId>)> {
+fn by_combination(
+    scan: SourceScan,
+    buckets: &FxHashMap<u64, f64>,
+) -> Option<(Vec<CombinationPeople>, Vec<PersonId>)> {
     let labels = scan.combinations.into_iter();
     let mut combinations: Vec<CombinationPeople> =
         labels.map(|label| (label, Vec::new())).collect();
@@ -133,7 +187,10 @@ fn by_combination(scan: SourceScan) -> Option<(Vec<CombinationPeople>, Vec<Perso
         }
         combinations[latest.combination as usize].1.push(Candidate {
             subject,
-            value: latest.value,
+            value: BucketedValue {
+                exact: latest.value,
+                bucket: *buckets.get(&latest.value.to_bits())?,
+            },
             tried: None,
             block: None,
         });

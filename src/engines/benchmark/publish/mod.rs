@@ -6,11 +6,12 @@
 //! their groups, [`distribution`] their members, and [`assignment`] stores them. All steps share
 //! [`blocks`] and the SQL in [`statements`].
 //!
-//! [`scan`] finds the changed people for a full refresh, which [`daily`] schedules. [`first_build`]
-//! is a faster path for an empty benchmark.
+//! [`scan`] finds the changed people for a full refresh, which [`daily`] schedules. [`checksum`]
+//! usually spares it that work. [`first_build`] is a faster path for an empty benchmark.
 
 pub mod assignment;
 pub mod blocks;
+pub mod checksum;
 pub mod daily;
 pub mod distribution;
 pub mod first_build;

@@ -234,7 +234,7 @@ pub fn suppress_undone(blocks: &Blocks, touched: Vec<i32>) {
 fn may_renew(blocks: &Blocks, together: &[&Outdated]) -> bool {
     let differences = together.iter().flat_map(|one| &one.differences);
     together.iter().map(|one| one.changed).sum::<i64>() >= blocks.k
-        && (blocks.is_bounded || distribution::is_balanced(differences.copied()))
+        && (blocks.is_bounded() || distribution::is_balanced(differences.copied()))
 }
 
 /// Helps people who have no block because their values are unfit, such as ten equal answers.

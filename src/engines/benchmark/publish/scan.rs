@@ -10,8 +10,7 @@
 //! `minimum` and `maximum`.
 
 use super::blocks::{Blocks, Series};
-use super::distribution::BucketedValue;
-use crate::engines::benchmark::name::{BYTES_PER_PERSON, fill_placeholder};
+use crate::engines::benchmark::name::{BYTES_PER_PERSON, BenchmarkName, fill_placeholder};
 use crate::engines::benchmark::person_id::PersonId;
 use crate::engines::benchmark::setup::{anonymous, views};
 use crate::pg::context::with_settings;
@@ -22,8 +21,9 @@ use pgrx::prelude::*;
 use rustc_hash::FxHashMap;
 use std::ffi::CStr;
 
+/// Omits the rounded value, because rounding to significant digits is slow.
 const FROM_SOURCE: &str = "
-SELECT subject, value, <bucket>, observed_at, dimensions, <series_name>, <is_outside>
+SELECT subject, value, observed_at, dimensions, <series_name>, <is_outside>
 FROM <consenting> AS source";
 
 const STORED: &str = "SELECT subject, value, dimensions FROM <people>";
@@ -32,13 +32,6 @@ const STORED: &str = "SELECT subject, value, dimensions FROM <people>";
 /// otherwise prefer the latter, because it charges `cpu_tuple_cost` for each row of a join, but
 /// hardly for a join with a unique key.
 const WITHOUT_ROW_COST: (&CStr, &str) = (c"cpu_tuple_cost", "0");
-
-pub enum ScanPurpose {
-    FirstBuild,
-    /// The scan is only compared with the exact values in `<name>_people`. It omits the rounded
-    /// values, because rounding to significant digits is slow.
-    Comparison,
-}
 
 /// Whether the source may have values outside the range. If it has none, the accuracy check after
 /// the refresh need not scan the source for them.
@@ -53,7 +46,7 @@ pub enum OutsideRange {
 #[derive(Clone, Copy)]
 pub struct Observation {
     at: i64,
-    pub value: BucketedValue,
+    pub value: f64,
     /// The row's combination, as an index into [`SourceScan::combinations`].
     pub combination: u32,
     /// Another row of the person has the same `observed_at`, so the latest value is ambiguous.
@@ -77,26 +70,28 @@ pub struct SourceScan {
     series: FxHashMap<Series, u32>,
 }
 
+/// Fills the placeholders of a statement that reads `<consenting> AS source`, and makes that include
+/// the rows outside the range, with a column `is_outside`.
+pub fn with_any_value(name: &BenchmarkName, statement: &str) -> String {
+    let from_all = format!("FROM ({}) AS", views::rows_of_any_value(name));
+    name.sql(statement)
+        .replacen(&name.sql("FROM <source> AS"), &from_all, 1)
+}
+
 impl SourceScan {
-    pub fn read(blocks: &Blocks, purpose: ScanPurpose) -> SourceScan {
+    pub fn read(blocks: &Blocks) -> SourceScan {
         let name = blocks.name;
-        let bucket = match purpose {
-            ScanPurpose::FirstBuild => "bucket",
-            ScanPurpose::Comparison => "NULL",
-        };
-        let query = fill_placeholder(&anonymous::exclude(name, FROM_SOURCE), "bucket", bucket);
+        let query = anonymous::exclude(name, FROM_SOURCE);
         let inside = name.sql(&fill_placeholder(&query, "is_outside", "NULL"));
         let run = |query| with_settings(&[WITHOUT_ROW_COST], || Self::of_query(blocks, query));
-        if !blocks.is_bounded {
+        if !blocks.is_bounded() {
             return run(&inside);
         }
 
         // Also read the rows outside the range, with a flag. If there are none, the accuracy check
         // needs no scan of its own. If this query fails, as it does for 1e400, fall back to the
         // rows within the range, because an excluded value must not stop the refresh.
-        let marked = name.sql(&fill_placeholder(&query, "is_outside", "is_outside"));
-        let from_all = format!("FROM ({}) AS", views::rows_of_any_value(name));
-        let all = marked.replacen(&name.sql("FROM <source> AS"), &from_all, 1);
+        let all = with_any_value(name, &fill_placeholder(&query, "is_outside", "is_outside"));
         attempt_unless_locked(|| run(&all)).unwrap_or_else(|_| SourceScan {
             outside: OutsideRange::Possible,
             ..run(&inside)
@@ -108,7 +103,7 @@ impl SourceScan {
         let mut batch = Vec::new();
         let mut growth = MemoryGrowth::default();
         query::for_each(query, &[], |row| {
-            if row.value(7) {
+            if row.value(6) {
                 scan.outside = OutsideRange::Possible;
                 return;
             }
@@ -121,13 +116,10 @@ impl SourceScan {
             }
 
             let (combination, series) = scan.number_combination(row);
-            let at = row.get(4);
+            let at = row.get(3);
             let observation = Observation {
                 at: at.map_or(i64::MIN, TimestampWithTimeZone::into_inner),
-                value: BucketedValue {
-                    exact: row.value(2),
-                    bucket: row.value(3),
-                },
+                value: row.value(2),
                 combination,
                 is_tied: false,
                 has_several_groups: false,
@@ -143,15 +135,15 @@ impl SourceScan {
     /// Returns the index of a row's combination in `combinations`, and the number of its series. A
     /// new combination or series gets the next free number.
     fn number_combination(&mut self, row: &Record) -> (u32, u32) {
-        let bytes = row.bytes(5).unwrap_or_default();
+        let bytes = row.bytes(4).unwrap_or_default();
         if let Some(numbers) = self.numbers.get(bytes) {
             return *numbers;
         }
 
         let next_series = self.series.len() as u32;
-        let series = *self.series.entry(row.text(6)).or_insert(next_series);
+        let series = *self.series.entry(row.text(5)).or_insert(next_series);
         let numbers = (self.combinations.len() as u32, series);
-        self.combinations.push(row.text(5).unwrap_or_default());
+        self.combinations.push(row.text(4).unwrap_or_default());
         self.numbers.insert(bytes.to_vec(), numbers);
         numbers
     }
@@ -165,7 +157,7 @@ impl SourceScan {
                 if known.at <= new.at {
                     known.is_tied = known.at == new.at;
                 }
-                if (known.at, known.value.exact) < (new.at, new.value.exact) {
+                if (known.at, known.value) < (new.at, new.value) {
                     known.at = new.at;
                     known.value = new.value;
                 }
@@ -201,7 +193,7 @@ impl SourceScan {
     fn take_and_compare(&mut self, blocks: &Blocks, row: &Record) -> Option<bool> {
         let (combination, series) = *self.numbers.get(row.bytes(3)?)?;
         let latest = self.people.remove(&(blocks.id_type.read(row)?, series))?;
-        let is_equal = latest.combination == combination && Some(latest.value.exact) == row.get(2);
+        let is_equal = latest.combination == combination && Some(latest.value) == row.get(2);
         Some(is_equal && !latest.is_tied && !latest.has_several_groups)
     }
 }

@@ -1,0 +1,108 @@
+//! Tells whether the source differs from `<name>_people` in anybody whom the triggers have not
+//! reported. On most days it does not, and the daily full refresh then reads only the reported
+//! people again, instead of comparing all rows in memory.
+//!
+//! Both sides are reduced to a count and a sum of hashes, which needs no memory and no order, and
+//! can use parallel workers. Each hash covers a person's id, value and dimensions together, so two
+//! people who swap their values change the sum. The hashes have a new random key for each check.
+
+use super::blocks::Blocks;
+use super::scan::{self, OutsideRange};
+use crate::engines::benchmark::name::{BenchmarkName, fill_placeholder};
+use crate::engines::benchmark::person_id::{IdType, PersonId};
+use crate::engines::benchmark::setup::anonymous;
+use crate::pg::query::{self, Record};
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use std::hash::{BuildHasher, RandomState};
+
+/// Returns whether both sides agree without the people $1, and whether a value is outside the
+/// range. Both sides must have one snapshot, and so be in one statement.
+const AGREES: &str = "
+SELECT sum(people) FILTER (WHERE NOT is_outside) = 0 AND coalesce(sum(hashes) FILTER (WHERE NOT is_outside), 0) = 0, bool_or(is_outside)
+FROM (<of_source>
+      UNION ALL SELECT false, -count(*), -sum(<row_hash>) FROM <people> WHERE <subject> <> ALL ($1)) AS side (is_outside, people, hashes)";
+
+const OF_SOURCE: &str = "
+SELECT false, count(*), sum(<row_hash>) FROM <consenting> AS source WHERE <subject> <> ALL ($1)";
+
+const OF_SOURCE_WITH_RANGE: &str = "
+SELECT is_outside, count(*), sum(<row_hash>) FROM <consenting> AS source WHERE <subject> <> ALL ($1) OR is_outside GROUP BY 1";
+
+/// Each hash is the seed of the next. The array comes first, because its hash ignores the seed if
+/// it is empty or has only NULLs. For the same reason, the key $2 is added again.
+const ROW_HASH: &str = "hashfloat8extended(value, <id_hash>)";
+const SEED: &str = "hash_array_extended(dimensions COLLATE \"C\", $2) # $2";
+
+/// Looking up more than this share of the people would be slower than comparing all rows.
+const IS_FEW: &str = "SELECT $1 <= sum(people) / 4 FROM <groups>";
+
+/// Checks whether one row has all of a person's data. Other sources have several rows for a person,
+/// whose sum never agrees, or are too costly to read twice.
+pub fn has_row_per_person(name: &BenchmarkName) -> bool {
+    let consent = name.consent();
+    consent.is_some_and(|consent| name.person_row(&consent).is_some())
+}
+
+/// If only the `reported` people can differ from `<name>_people`, returns whether the source may
+/// have values outside the range. Returns `None` if the rows must be compared.
+pub fn confirm(blocks: &Blocks, reported: &[PersonId]) -> Option<OutsideRange> {
+    let name = blocks.name;
+    let is_few = || query::is_true(&name.sql(IS_FEW), &[(reported.len() as i64).into()]);
+    if !has_row_per_person(name) || !is_few() {
+        return None;
+    }
+
+    // SQL's random() would shift the sequence from which `setseed()` reproduces the blocks.
+    let key = RandomState::new().hash_one(()) as i64;
+    let arguments = [blocks.id_type.array(Some(reported)), key.into()];
+    let statement = statement(blocks);
+    let mut outside = None;
+    let read = |row: &Record| {
+        outside = match (row.value(1), row.value(2)) {
+            (false, _) => None,
+            (true, false) => Some(OutsideRange::Absent),
+            (true, true) => Some(OutsideRange::Possible),
+        };
+    };
+    // A value outside the range, such as 1e400, can fail the query. The comparison handles that.
+    attempt_unless_locked(|| query::for_each(&statement, &arguments, read)).ok()?;
+    outside
+}
+
+fn statement(blocks: &Blocks) -> String {
+    // PostgreSQL hashes the array of `<> ALL` only if its type is that of `subject`. The hash of a
+    // `bigint` first folds it into 32 bits, so the seed must contain the whole id too.
+    let (subject, id_hash) = match blocks.id_type {
+        IdType::Integer => (
+            "subject::bigint",
+            "hashint8extended(subject, <seed> # subject)",
+        ),
+        IdType::Uuid => ("subject", "uuid_hash_extended(subject, <seed>)"),
+        IdType::Text => (
+            "subject COLLATE \"C\"",
+            "hashtextextended(subject COLLATE \"C\", <seed>)",
+        ),
+    };
+    let of_source = if blocks.is_bounded() {
+        OF_SOURCE_WITH_RANGE
+    } else {
+        OF_SOURCE
+    };
+
+    let mut statement = AGREES.to_owned();
+    for (placeholder, sql) in [
+        ("of_source", of_source),
+        ("row_hash", ROW_HASH),
+        ("id_hash", id_hash),
+        ("seed", SEED),
+        ("subject", subject),
+    ] {
+        statement = fill_placeholder(&statement, placeholder, sql);
+    }
+    let statement = anonymous::exclude(blocks.name, &statement);
+    if blocks.is_bounded() {
+        scan::with_any_value(blocks.name, &statement)
+    } else {
+        blocks.name.sql(&statement)
+    }
+}
