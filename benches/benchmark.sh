@@ -32,9 +32,10 @@ compare() {
 }
 report_heading
 table=$(samples table plain)
-compare 'one table, first build' 'a materialized view' ms "$(samples table_build ours)" "$table"
+# 5.55 is a speed of 0.18, and 1.428 is one of 0.7.
+compare 'one table, first build' 'a materialized view' ms "$(samples table_build ours)" "$table" '<= 5.55'
 compare 'one table, refresh after 1,000 changes' 'a materialized view' ms "$(samples table_refresh ours)" "$table"
-compare 'one table, daily full refresh' 'a materialized view' ms "$(samples table_full ours)" "$table"
+compare 'one table, daily full refresh' 'a materialized view' ms "$(samples table_full ours)" "$table" '<= 1.428'
 [ -z "${README_ONLY:-}" ] || exit "$failed"
 
 document=$(samples document plain)

@@ -2,6 +2,7 @@
 # Counts the instructions of a benchmark's first build and of its daily full refresh, and the WAL records of that refresh.
 # The data is that of benchmark.sh in three tables, with 8,000 people of whom nobody changes.
 # It also counts what benchmark_table adds to the writes of README's table, with prepared statements and their commits.
+# The rows that begin with "one table" use that table with 50,000 people, of whom one in 1,000 changes before the refresh.
 # usage: benches/benchmark_costs.sh        PG_CONFIG says which PostgreSQL
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -26,6 +27,12 @@ for table in bare published; do
 done
 sql -o /dev/null -c "SELECT community_core.benchmark_table('by_team', 'published', 'user_id', 'score', 'shares', '{team}')" \
     -c 'VACUUM ANALYZE bare, published, by_team_people, by_team_blocks'
+sql -c 'CREATE TABLE large (LIKE bare INCLUDING ALL)' -c 'SELECT setseed(0.5)' -o /dev/null \
+    -c "INSERT INTO large SELECT n, 'team ' || n % 160, 50 + floor(30 * random()), true FROM generate_series(1, 50000) AS n" \
+    -c 'CREATE MATERIALIZED VIEW plain_by_team AS
+        SELECT team, count(*), avg(score), percentile_cont(0.5) WITHIN GROUP (ORDER BY score) AS median
+        FROM large WHERE shares GROUP BY team HAVING count(*) >= 5' \
+    -c 'CREATE UNIQUE INDEX ON plain_by_team (team)' -c 'VACUUM ANALYZE large'
 
 # count STATEMENT UNCOUNTED_RUNS
 count() {
@@ -52,11 +59,19 @@ sql -c 'VACUUM ANALYZE irs_by_stage_people, irs_by_stage_blocks, irs_by_stage_gr
 full="SELECT community_core.refresh_benchmark('irs_by_stage', full => true)"
 row 'daily full refresh' "$(count "$full" 1)" 3.5
 
+view=$(count 'REFRESH MATERIALIZED VIEW CONCURRENTLY plain_by_team' 1)
+# 5.55 is a speed of 0.18, and 1.428 is one of 0.7.
+build="SELECT community_core.benchmark_table('of_large', 'large', 'user_id', 'score', 'shares', '{team}')"
+row 'one table, first build' "$(count "$build" 0)" 5.55
+sql -c 'SET default_statistics_target = 10' -c 'VACUUM ANALYZE of_large_people, of_large_blocks, of_large_groups'
+change='UPDATE large SET score = 50 + (score - 43) % 30 WHERE user_id = ANY (ARRAY(SELECT generate_series(7::bigint, 50000, 1000)))'
+row 'one table, daily full refresh' "$(count "$change; SELECT community_core.refresh_benchmark('of_large', full => true)" 1)" 1.428
+
 update='UPDATE @table@ SET score = score + 1 WHERE user_id'
-write 'change one value' 3.5 200 "$update = :turn * 37"
+write 'change one value' 1.9 200 "$update = :turn * 37"
 write 'change 1,000 values' 2.5 8 "$update BETWEEN :turn % 8 * 1000 + 1 AND :turn % 8 * 1000 + 1000"
 insert='INSERT INTO @table@ (team, score, shares)'
-write 'insert one person' 4.5 200 "$insert VALUES ('team 1', 60, true)"
+write 'insert one person' 3.0 200 "$insert VALUES ('team 1', 60, true)"
 write 'insert 1,000 people' 2.5 8 "$insert SELECT 'team ' || n % 160, 50 + n % 31, true FROM generate_series(1, 1000) AS n"
 
 restart_cluster
