@@ -9,15 +9,13 @@
 //!   included. Setting it again ends that cooldown, since those people were published in brackets.
 
 use super::edges::Edges;
-use super::source::SourceBrackets;
+use super::source::{SourceBrackets, edges_for_values};
 use crate::attachment::options;
 use crate::engines::benchmark::changes::{cooldown, queue};
 use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::{BenchmarkName, fill_placeholder};
-use crate::engines::benchmark::person_id::IdType;
 use crate::engines::benchmark::publish::statements as sql;
-use crate::engines::benchmark::reading::read::PublishedBenchmark;
-use crate::engines::benchmark::setup::{definition, views};
+use crate::engines::benchmark::setup::definition;
 use crate::error::{self, brackets as errors};
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt;
@@ -79,13 +77,6 @@ pub fn parse(edges: &str) -> Option<String> {
     query::value(trimmed, &[edges.into()])
 }
 
-/// Describes the edges for the benchmark's type of values. Returns `None` if a bracket is too
-/// narrow for integers.
-pub(super) fn edges_for_values(name: &BenchmarkName, edges: &str) -> Option<Edges> {
-    let is_integer = IdType::of(views::value_type(name)) == Some(IdType::Integer);
-    Edges::parse(edges, is_integer)
-}
-
 fn require_fit(name: &BenchmarkName, edges: &str) {
     if edges_for_values(name, edges).is_none() {
         error::raise(errors::too_narrow(&name.view()));
@@ -117,8 +108,7 @@ pub fn switch(view: Oid, former: Option<&str>) {
         } else {
             switch_to_brackets(&name);
         }
-        let check = |benchmark| vec![SourceBrackets::of(&benchmark, edges).is_inaccurate()];
-        if PublishedBenchmark::open(&name, check) == [true] {
+        if SourceBrackets::of(&name, edges).is_inaccurate() {
             errors::inaccurate(&name.view()).report(PgLogLevel::WARNING);
         }
     });

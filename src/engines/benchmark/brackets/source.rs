@@ -3,16 +3,17 @@
 //! A source is any query, and its errors can quote a person's value, as a failed cast does. So no
 //! message of the source reaches the reader, and a failing source publishes nothing.
 
-use super::option;
+use super::edges::Edges;
 use super::statistics_query::{IS_FAR, STATISTICS, StatisticsQuery};
-use crate::engines::benchmark::name::fill_placeholder;
-use crate::engines::benchmark::reading::read::{GroupStatistics, PublishedBenchmark};
+use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
+use crate::engines::benchmark::person_id::IdType;
 use crate::engines::benchmark::setup::anonymous;
-use crate::error::brackets as errors;
+use crate::error::{self, brackets as errors};
 use crate::pg::context::with_settings;
 use crate::pg::query::{self, Record, Snapshot};
 use crate::pg::rows::array;
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
+use crate::pg::trees::projection;
 use crate::text::template::substitute;
 use pgrx::datum::Uuid;
 use pgrx::pg_sys::panic::ErrorReport;
@@ -31,48 +32,85 @@ FROM (SELECT DISTINCT ON (<key>) <key>, dimensions COLLATE \"C\", value::numeric
 LEFT JOIN cooldown AS own ON own.person = <hash>,
 LATERAL (SELECT greatest(own.rests_until, (SELECT rests_until FROM cooldown WHERE person = <everybody>))) AS ending (back_at)";
 
+const DEFINITION: &str = "SELECT cardinality(dimensions) + <series>, <k> FROM <benchmark>";
+
 /// The caller must have switched to the benchmark's owner.
 pub struct SourceBrackets<'a> {
-    benchmark: &'a PublishedBenchmark,
+    name: &'a BenchmarkName,
+    /// The number of dimensions, including the series.
+    dimensions: usize,
     /// `None` if the values have become integers, for which a bracket is too narrow.
     query: Option<StatisticsQuery>,
 }
 
+pub struct BracketGroup {
+    /// The series, if there are any, and then each dimension's value, or `None` for any value.
+    pub label: Vec<Option<String>>,
+    pub people: i64,
+    pub average: Option<f64>,
+    pub median: Option<f64>,
+}
+
+/// Describes the edges for the type that the values have in the user's source query. Returns `None`
+/// if a bracket is too narrow for integers.
+pub(super) fn edges_for_values(name: &BenchmarkName, edges: &str) -> Option<Edges> {
+    let Some(source) = name.oid(SOURCE) else {
+        error::raise(error::benchmark::no_source(&name.view()));
+    };
+    let value_type = projection::subquery_column_type(source, "value");
+    Edges::parse(
+        edges,
+        value_type.and_then(IdType::of) == Some(IdType::Integer),
+    )
+}
+
 impl<'a> SourceBrackets<'a> {
-    pub fn of(benchmark: &'a PublishedBenchmark, edges: &str) -> SourceBrackets<'a> {
-        let name = &benchmark.name;
-        let count = benchmark.columns.len();
-        let query = option::edges_for_values(name, edges).map(|edges| {
+    pub fn of(name: &'a BenchmarkName, edges: &str) -> SourceBrackets<'a> {
+        let read = |row: &Record| (row.value::<i32>(1) as usize, row.value(2));
+        let Some((dimensions, k)) = name.rows(DEFINITION, &[], read).pop() else {
+            error::raise(error::benchmark::no_definition(&name.view()));
+        };
+
+        let query = edges_for_values(name, edges).map(|edges| {
             let input = |index| format!("dimensions[{}] AS d{index}, ", index + 1);
-            let inputs: String = (0..count).map(input).collect();
-            let people = fill_placeholder(PEOPLE, "inputs", &inputs);
-            let people = substitute(&people, &[("<inner_edges>", &edges.inner)]);
+            let inputs: String = (0..dimensions).map(input).collect();
+            let parts = [
+                ("<inputs>", inputs.as_str()),
+                ("<inner_edges>", &edges.inner),
+            ];
             StatisticsQuery {
-                people: name.sql(&anonymous::exclude(name, &people)),
-                dimensions: (0..count).map(|index| format!("d{index}")).collect(),
+                people: name.sql(&anonymous::exclude(name, &substitute(PEOPLE, &parts))),
+                dimensions: (0..dimensions).map(|index| format!("d{index}")).collect(),
                 edges,
-                k: benchmark.rules.k,
+                k,
                 band: 1,
             }
         });
-        SourceBrackets { benchmark, query }
+        SourceBrackets {
+            name,
+            dimensions,
+            query,
+        }
     }
 
-    /// Returns the groups of at least k people, without rounding their `contributors`.
-    pub fn statistics(&self) -> Vec<GroupStatistics> {
-        let count = self.benchmark.columns.len();
+    /// Returns the groups of at least k people.
+    pub fn groups(&self) -> Vec<BracketGroup> {
+        let count = self.dimensions;
         let mut groups = Vec::new();
         self.for_each(STATISTICS, |row| {
             let number = |column| f64::try_from(row.get::<AnyNumeric>(count + column)?).ok();
-            groups.push(GroupStatistics {
+            groups.push(BracketGroup {
                 label: (1..=count).map(|column| row.text(column)).collect(),
                 people: row.value(count + 1),
-                values: [number(2), number(3), None, None, None],
-                ..GroupStatistics::default()
+                average: number(2),
+                median: number(3),
             });
         });
+
         // Each series has its own total, and there is none over all of them.
-        groups.retain(|group| !self.benchmark.has_series || group.label[0].is_some());
+        if self.name.has_series() {
+            groups.retain(|group| group.label[0].is_some());
+        }
         groups
     }
 
@@ -97,7 +135,7 @@ impl<'a> SourceBrackets<'a> {
     }
 
     fn try_for_each(&self, template: &str, read: impl FnMut(&Record)) -> Result<(), ErrorReport> {
-        let name = &self.benchmark.name;
+        let name = self.name;
         let Some(query) = &self.query else {
             return Err(errors::too_narrow(&name.view()));
         };

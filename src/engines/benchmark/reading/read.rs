@@ -9,7 +9,10 @@
 //! statistics.
 
 use super::statistics::{Histogram, QUANTILES, Rules, round};
-use crate::engines::benchmark::brackets::{self, source::SourceBrackets};
+use crate::engines::benchmark::brackets::{
+    self,
+    source::{BracketGroup, SourceBrackets},
+};
 use crate::engines::benchmark::changes::hidden;
 use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::BenchmarkName;
@@ -85,6 +88,17 @@ pub struct GroupStatistics {
     pub released_at: Option<TimestampWithTimeZone>,
 }
 
+impl From<BracketGroup> for GroupStatistics {
+    fn from(group: BracketGroup) -> GroupStatistics {
+        GroupStatistics {
+            label: group.label,
+            people: group.people,
+            values: [group.average, group.median, None, None, None],
+            ..GroupStatistics::default()
+        }
+    }
+}
+
 /// Returns each label's sums, or no rows if any withdrawal is pending. It is tried first, because
 /// it takes less time to plan than [`SUMS_LESS_HIDDEN`].
 const SUMS: &str = "
@@ -148,7 +162,7 @@ impl PublishedBenchmark {
     }
 
     pub fn brackets(&self) -> Option<SourceBrackets<'_>> {
-        Some(SourceBrackets::of(self, self.edges.as_ref()?))
+        Some(SourceBrackets::of(&self.name, self.edges.as_ref()?))
     }
 
     pub fn sql(&self, statement: &str) -> String {
@@ -201,9 +215,9 @@ impl PublishedBenchmark {
         let brackets = self.brackets();
         let groups = match &brackets {
             Some(brackets) => brackets
-                .statistics()
+                .groups()
                 .into_iter()
-                .map(|group| (group, None))
+                .map(|group| (group.into(), None))
                 .collect(),
             None => self.statistics_of_blocks(),
         };
