@@ -55,6 +55,15 @@ impl Record<'_> {
             .unwrap_or_else(|| error::raise(error::unexpected_null(column)))
     }
 
+    /// Returns a `smallint`, `integer` or `bigint`, or the value of a domain over one of them.
+    pub fn integer(&self, column: usize) -> Option<i64> {
+        match self.types[column - 1] {
+            pg_sys::INT8OID => self.get(column),
+            pg_sys::INT4OID => self.get::<i32>(column).map(i64::from),
+            _ => self.text(column)?.parse().ok(),
+        }
+    }
+
     /// Copies an array of numbers at once, which is faster than reading a `Vec`. The result is
     /// empty if the array is NULL or contains a NULL.
     pub fn numbers<T>(&self, column: usize) -> Vec<T>
