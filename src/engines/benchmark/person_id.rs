@@ -51,7 +51,7 @@ impl IdType {
     pub fn read(self, row: &Record) -> Option<PersonId> {
         match self {
             IdType::Uuid => row.get(1).map(PersonId::Uuid),
-            IdType::Integer => row.text(1)?.parse().ok().map(PersonId::Integer),
+            IdType::Integer => row.integer(1).map(PersonId::Integer),
             IdType::Text => Some(PersonId::Text(row.bytes(1)?.into())),
         }
     }
