@@ -218,11 +218,7 @@ fn verdicts(benchmark: PublishedBenchmark, facts: SourceFacts) -> Verdicts {
 
     let published = published(&benchmark);
     let exact = judge(&benchmark, &published, &truths);
-    let quick = judge(
-        &benchmark,
-        &published,
-        &truth::totals_at_last_refresh(&benchmark),
-    );
+    let quick = judge(&benchmark, &published, &truth::at_last_refresh(&benchmark));
     let mut verdicts = Verdicts::new();
     for label in truths.into_keys() {
         let verdict = exact.get(&label).copied();

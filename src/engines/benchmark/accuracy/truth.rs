@@ -19,11 +19,16 @@ use std::iter::zip;
 const LATEST: &str = "
 SELECT DISTINCT ON (<key>) <key>, observed_at, dimensions COLLATE \"C\", value FROM <consenting> AS source";
 
-/// Counts the people per combination and rounded value at the last refresh, mostly from the
-/// published histograms (`<present>`). These count a nurse who is published only for her city under
-/// `{Oslo,NULL}`, so the second SELECT moves her to `{Oslo,nurse}`.
-const ROUNDED: &str = "
-<present>
+/// Returns the published histograms, in the form of [`by_combination`]. They are read as arrays,
+/// because unnesting and regrouping them would cost several times as much.
+const PUBLISHED: &str = "
+SELECT dimensions, buckets, counts, cardinality(buckets)::bigint FROM <groups> WHERE buckets <> '{}'";
+
+/// Corrects the published histograms to the people per combination and rounded value at the last
+/// refresh. They count a nurse who is published only for her city under `{Oslo,NULL}`, so the second
+/// SELECT moves her to `{Oslo,nurse}`.
+const CORRECTIONS: &str = "
+<unpublished>
 UNION ALL
 SELECT moved.dimensions, released, count
 FROM <groups> AS wider JOIN <blocks> ON label = wider.dimensions JOIN <people> AS person ON subject = ANY (members) <in_series>,
@@ -37,11 +42,6 @@ const EXACT: &str = "SELECT dimensions, value, count(*) FROM <people> GROUP BY 1
 const EXACT_BY_SERIES: &str = "
 SELECT ARRAY[series], value, count
 FROM (SELECT <series_name>::text AS series, value, count(*) FROM <people> GROUP BY 1, 2) AS bin";
-
-/// Counts the people per series and rounded value.
-const ROUNDED_BY_SERIES: &str = "
-SELECT ARRAY[series], bucket, count
-FROM (SELECT dimensions[<series>] AS series, bucket, sum(count)::bigint AS count FROM (<present>) AS bin GROUP BY 1, 2) AS bin";
 
 /// For a benchmark with more people, [`at_last_refresh`] uses the rounded values of the published
 /// histograms instead of reading all of `<name>_people`. A person counts once per series.
@@ -92,18 +92,6 @@ pub fn exact_totals(benchmark: &PublishedBenchmark) -> Truths {
     by_series(benchmark, benchmark.name.rows(&query, &[], combination))
 }
 
-/// Returns what [`at_last_refresh`] has for the total of each series, and for no smaller group.
-pub fn totals_at_last_refresh(benchmark: &PublishedBenchmark) -> Truths {
-    if is_small(benchmark) {
-        return exact_totals(benchmark);
-    }
-    let query = by_combination(ROUNDED_BY_SERIES);
-    by_series(
-        benchmark,
-        benchmark.name.indexed_rows(&query, &[], combination),
-    )
-}
-
 /// Returns the result of [`exact_totals`] for a benchmark without series, whose values are known.
 pub fn of_total(benchmark: &PublishedBenchmark, values: Histogram) -> Truths {
     let mut totals = Vec::new();
@@ -134,7 +122,8 @@ pub fn at_last_refresh(benchmark: &PublishedBenchmark) -> Truths {
     let combinations = if is_small(benchmark) {
         name.rows(&by_combination(EXACT), &[], combination)
     } else {
-        name.indexed_rows(&by_combination(ROUNDED), &[], combination)
+        let query = format!("{PUBLISHED} UNION ALL {}", by_combination(CORRECTIONS));
+        name.indexed_rows(&query, &[], combination)
     };
     by_group(benchmark, combinations)
 }
