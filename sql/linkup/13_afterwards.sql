@@ -215,6 +215,12 @@ COMMENT ON FUNCTION withhold_blocked_exchange() IS
 CREATE OR REPLACE TRIGGER contact_exchanges_withhold_blocked BEFORE INSERT ON contact_exchanges
     FOR EACH ROW EXECUTE FUNCTION withhold_blocked_exchange();
 
+-- Runs before the trigger of the mutual choice, which fires at the end of the statement and
+-- inserts the exchange.
+CREATE OR REPLACE TRIGGER contact_exchange_choices_record_answer
+    AFTER INSERT OR UPDATE OR DELETE ON contact_exchange_choices
+    FOR EACH ROW EXECUTE FUNCTION @private@.record_answer();
+
 SELECT community_core.create_canonical_pair('contact_exchanges', 'user_a_id', 'user_b_id');
 SELECT community_core.create_mutual_choice(
     choices => 'contact_exchange_choices', scope => '{linkup_id}', chooser => 'chooser_user_id',

@@ -2,6 +2,7 @@
 --
 -- Ada says yes to Ben after a coffee, and again after a walk. If the second yes is deleted, the
 -- remaining choices look as if she had only said yes. So the latest answer is stored separately.
+-- 13_afterwards.sql has the choices. It needs this file, because adopted choices create exchanges.
 
 CREATE TABLE @private@.latest_answers (
     chooser_user_id uuid        NOT NULL,
@@ -54,8 +55,6 @@ $$;
 COMMENT ON FUNCTION @private@.says_yes(uuid, uuid) IS
     'Internal. Checks that a user''s latest answer about another is not a no or a deleted yes. Stable. For objections.';
 
--- Runs before the trigger of the mutual choice, which fires at the end of the statement and
--- inserts the exchange.
 CREATE OR REPLACE FUNCTION @private@.record_answer() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
@@ -103,6 +102,3 @@ END;
 $$;
 COMMENT ON FUNCTION @private@.record_answer() IS
     'Internal. Trigger: stores a new, changed or deleted choice as its chooser''s latest answer.';
-CREATE OR REPLACE TRIGGER contact_exchange_choices_record_answer
-    AFTER INSERT OR UPDATE OR DELETE ON contact_exchange_choices
-    FOR EACH ROW EXECUTE FUNCTION @private@.record_answer();
