@@ -128,15 +128,23 @@ pub fn rows(client: &mut Client, queries: &[String]) -> Vec<String> {
         .collect()
 }
 
+/// An older log keeps its one index on the owners of its seals, where a new log has three.
+fn in_either_form(rule: String) -> String {
+    let is_on_owners =
+        rule.starts_with("index ") && rule.contains("personal") && rule.contains("_seal USING");
+    match rule.split(' ').skip_while(|word| *word != "ON").nth(1) {
+        Some(table) if is_on_owners => format!("indexes on the owners in {table}"),
+        _ => rule,
+    }
+}
+
 pub fn definitions(client: &mut Client) -> Vec<String> {
     client
         .batch_execute("SET search_path = pg_catalog")
         .expect("search_path");
     let mut lines = texts(client, include_str!("members.sql"));
-    lines.extend(rules(
-        client,
-        "SELECT schema || part FROM community_core.modules(), unnest('{\"\",_private}'::text[]) AS part",
-    ));
+    let schemas = "SELECT schema || part FROM community_core.modules(), unnest('{\"\",_private}'::text[]) AS part";
+    lines.extend(rules(client, schemas).into_iter().map(in_either_form));
     lines.extend(texts(
         client,
         // Comments are numbered as the catalog lists them, and a restore changes that order.
