@@ -130,7 +130,7 @@ impl ConsentCheck {
                 let rows = [write.live.clone(), write.live.with(&write.wanted)];
                 let keys: BTreeSet<_> = rows
                     .iter()
-                    .filter_map(|row| key_of(row, &rule.key))
+                    .flat_map(|row| consent_keys(rule, row))
                     .collect();
                 keys.into_iter().map(move |key| (write, key))
             });
@@ -222,6 +222,23 @@ fn unwritten_matches(writer: &UndoWriter) -> HashSet<(Oid, PackedRow)> {
         found.extend(existing.into_iter().map(|pair| (*table, pair)));
     }
     found
+}
+
+/// Returns the keys of the consents that a row affects, or none if it lacks the columns that tell.
+pub fn consent_keys(rule: &ConsentRule, row: &PackedRow) -> Vec<String> {
+    let Some(people_of_rows) = &rule.people_of_rows else {
+        return key_of(row, &rule.key).into_iter().collect();
+    };
+    let value = |column: &str| {
+        let json = row.get(column)?;
+        Some(
+            (json != "null")
+                .then(|| plain_text(json))
+                .into_iter()
+                .collect(),
+        )
+    };
+    people_of_rows(&value).unwrap_or_default()
 }
 
 fn key_of(row: &PackedRow, columns: &[String]) -> Option<String> {

@@ -10,7 +10,7 @@
 
 use super::confirmations::Confirmation;
 use super::conflicts::Conflicts;
-use super::consent::{ConsentChange, ConsentEffect, folded_key};
+use super::consent::{ConsentChange, ConsentEffect, consent_keys, folded_key};
 use super::staying::StayingRows;
 use crate::attachment::feature::ConsentRule;
 use crate::engines::audit::{Operation, has_pseudonym};
@@ -248,17 +248,21 @@ impl ConsentHistory {
             let row = image
                 .as_ref()
                 .map_or(live.clone(), |image| live.with(image));
-            let Some(key) = folded_key(&row, &rule.key) else {
-                continue;
-            };
-            is_identified = true;
-            if source == ChangeSource::Other {
-                if entry.operation == Operation::Delete {
-                    store_latest(&mut self.deleted_at, (rule.table, key.clone()), entry);
+            for key in consent_keys(rule, &row) {
+                let key = key.to_lowercase();
+                let person = match rule.people_of_rows {
+                    Some(_) => Some(key.clone()),
+                    None => folded_key(&row, std::slice::from_ref(&rule.person)),
+                };
+                is_identified = true;
+                if source == ChangeSource::Other {
+                    if entry.operation == Operation::Delete {
+                        store_latest(&mut self.deleted_at, (rule.table, key.clone()), entry);
+                    }
+                    store_latest(&mut self.changed_at, key, entry);
+                } else if actor == person {
+                    self.own.insert(key);
                 }
-                store_latest(&mut self.changed_at, key, entry);
-            } else if actor == folded_key(&row, std::slice::from_ref(&rule.person)) {
-                self.own.insert(key);
             }
         }
         is_identified

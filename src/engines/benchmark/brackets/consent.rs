@@ -45,6 +45,7 @@ fn rule_of(view: &Table) -> Option<ConsentRule> {
     );
     let owner = view.owner;
     Some(ConsentRule {
+        people_of_rows: None,
         feature: view.name.to_string(),
         table: table.oid,
         actions: vec![format!("consent to bracket view {}", view.name)],
