@@ -18,7 +18,7 @@ use crate::pg::transaction::rewrite;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::pg::trees::view_inputs::{FilteredView, ViewInputs};
 use pgrx::PgRelation;
-use pgrx::pg_sys::{self, Oid};
+use pgrx::pg_sys::{self, Oid, panic::ErrorReport};
 
 pub struct ConsentRelation {
     pub relation: Table,
@@ -27,6 +27,9 @@ pub struct ConsentRelation {
     pub inputs: ViewInputs,
     /// The tables and columns that the user's source query reads, such as `users.salary`.
     pub source_inputs: ViewInputs,
+    /// `benchmark_table()` wrote the source query, which computes the yes from its own row instead of
+    /// joining the consent view.
+    pub is_in_source_row: bool,
 }
 
 /// Returns `anon` or `authenticated` if it has a privilege on the view $1, and the view lacks
@@ -52,6 +55,7 @@ impl ConsentRelation {
             },
             inputs: view.filter,
             source_inputs: view.rows,
+            is_in_source_row: view.is_precomputed,
         })
     }
 
@@ -82,31 +86,38 @@ impl ConsentRelation {
 /// a refusal. If `anon` or `authenticated` can use the view with its owner's privileges,
 /// `create_benchmark()` fails too, and `status()` reports it, but migrations are not rejected.
 pub fn check_view(check: &mut ProblemCollector, view: &Table) {
-    let name = view.name.to_string();
-    for read in rewrite::relations_of_view(view.oid)
-        .into_iter()
-        .filter_map(Table::of)
-    {
-        if read.owner != view.owner {
-            check.refuse(error::benchmark::view_of_other_owner(
-                &name,
-                &read.name.to_string(),
-            ));
-        }
+    for refusal in other_owners(view) {
+        check.refuse(refusal);
     }
 
     if check.wants_warnings
-        && let Some(role) =
-            Snapshot::Latest.run(|| query::value::<String>(OPEN_TO, &[view.oid.into()]))
+        && let Some((error, remedy)) = open_view(view)
     {
-        let remedy = format!("ALTER VIEW {name} SET (security_invoker)");
-        let error = error::benchmark::open_view(&name, &role, &remedy);
         let sentence = error.message().to_owned();
         check.add(
             Cause::Flaw { sentence, remedy },
             ProblemLevel::Refuses(Box::new(error)),
         );
     }
+}
+
+/// Returns an error for each relation under the view that has another owner.
+pub fn other_owners(view: &Table) -> Vec<ErrorReport> {
+    let name = view.name.to_string();
+    let read = rewrite::relations_of_view(view.oid).into_iter();
+    read.filter_map(Table::of)
+        .filter(|read| read.owner != view.owner)
+        .map(|read| error::benchmark::view_of_other_owner(&name, &read.name.to_string()))
+        .collect()
+}
+
+/// Returns the error for a view that an application role can use with its owner's privileges, and
+/// the statement that corrects it.
+pub fn open_view(view: &Table) -> Option<(ErrorReport, String)> {
+    let role = Snapshot::Latest.run(|| query::value::<String>(OPEN_TO, &[view.oid.into()]))?;
+    let name = view.name.to_string();
+    let remedy = format!("ALTER VIEW {name} SET (security_invoker)");
+    Some((error::benchmark::open_view(&name, &role, &remedy), remedy))
 }
 
 /// The current names of the columns `user_id`, `category` and `enabled`, which a migration may have

@@ -72,10 +72,14 @@ impl IdType {
             Value::Number(number) => number.to_string(),
             _ => return None,
         };
+        self.parse(&claim)
+    }
+
+    pub fn parse(self, text: &str) -> Option<PersonId> {
         match self {
-            IdType::Uuid => claims::uuid(&claim).map(PersonId::Uuid),
-            IdType::Integer => claim.parse().ok().map(PersonId::Integer),
-            IdType::Text => Some(PersonId::Text(claim.as_bytes().into())),
+            IdType::Uuid => claims::uuid(text).map(PersonId::Uuid),
+            IdType::Integer => text.parse().ok().map(PersonId::Integer),
+            IdType::Text => Some(PersonId::Text(text.as_bytes().into())),
         }
     }
 
@@ -105,6 +109,14 @@ impl IdType {
 }
 
 impl PersonId {
+    pub fn id_type(&self) -> IdType {
+        match self {
+            PersonId::Uuid(_) => IdType::Uuid,
+            PersonId::Integer(_) => IdType::Integer,
+            PersonId::Text(_) => IdType::Text,
+        }
+    }
+
     /// Gives the result of `Ord::cmp`, but compares two uuids as 128-bit numbers, which is faster.
     pub fn order(&self, other: &PersonId) -> std::cmp::Ordering {
         let number = |id: &Uuid| u128::from_be_bytes(*id.as_bytes());

@@ -27,6 +27,27 @@ pub struct Benchmark {
     /// The current name of the consent table's column `enabled`, if it was renamed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub enabled_column: Option<String>,
+    /// If `benchmark_table()` reads a view, the columns that tell whom a row of this table affects.
+    /// `subject` repeats the first of them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub ties: Vec<Tie>,
+}
+
+/// A column with a person's id, or with a key from which `link` finds the person.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Tie {
+    pub column: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub link: Option<Link>,
+}
+
+/// For the column `items.order_id`, this is the table `public.orders` with its unique `key` `id` and
+/// the `person` `user_id`.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Link {
+    pub table: String,
+    pub key: String,
+    pub person: String,
 }
 
 /// What a watched table stores about a person: the consent, a dimension such as the city, or

@@ -90,7 +90,8 @@ fn sequence_column(table: Oid) -> Option<String> {
 /// trigger would see a withdrawal. An id column is recognized by a foreign key to a watched id
 /// column, or by the name `user_id` or `userId`.
 pub fn unwatched_table(name: &BenchmarkName, consent: &ConsentRelation) -> Option<ErrorReport> {
-    if !consent.is_view() {
+    // `benchmark_table()` has found the tables itself.
+    if !consent.is_view() || consent.is_in_source_row {
         return None;
     }
     let is_unwatched =

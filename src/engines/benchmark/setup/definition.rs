@@ -10,6 +10,7 @@ use crate::engines::benchmark::name::{BenchmarkName, fill_placeholder};
 use crate::engines::benchmark::person_id::IdType;
 use crate::engines::benchmark::reading::statistics;
 use crate::engines::benchmark::series;
+use crate::engines::benchmark::spec::Tie;
 use crate::error;
 use crate::pg::catalog::{self};
 use crate::pg::query;
@@ -30,6 +31,11 @@ pub struct BenchmarkDefinition<'a> {
     /// Maps each table that gets triggers, besides the consent table, to its column with the
     /// person's id, such as `users` to `id`. With `None`, every refresh reads the whole source.
     pub watch: Option<BTreeMap<String, String>>,
+    /// For `benchmark_table()` over a view, the ties of each table that gets triggers, by its OID.
+    /// They replace the entries of `watch`.
+    pub ties: BTreeMap<u32, Vec<Tie>>,
+    /// The source returns each row's consent too, in the column `CONSENT_IN_ROW`.
+    pub has_consent_in_row: bool,
     pub minimum: Option<f64>,
     pub maximum: Option<f64>,
     pub band: i32,

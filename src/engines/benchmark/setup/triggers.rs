@@ -6,7 +6,7 @@ use crate::attachment::check;
 use crate::attachment::store::{self, Attachment};
 use crate::engines::benchmark::consent;
 use crate::engines::benchmark::name::{BenchmarkName, TABLES};
-use crate::engines::benchmark::spec::{Benchmark, Holds};
+use crate::engines::benchmark::spec::{Benchmark, Holds, Tie};
 use crate::error;
 use crate::pg::catalog;
 use pgrx::{PgRelation, pg_sys};
@@ -30,6 +30,7 @@ pub struct Watched {
     /// The column with the person's id, such as `user_id`.
     pub subject: String,
     holds: Holds,
+    ties: Vec<Tie>,
 }
 
 impl Watched {
@@ -41,6 +42,15 @@ impl Watched {
             is_partitioned: table.is_partitioned_table(),
             subject: subject.to_owned(),
             holds,
+            ties: Vec::new(),
+        }
+    }
+
+    /// Describes a table under the view of a `benchmark_table()`. `ties` must not be empty.
+    pub fn tied(table: &PgRelation, ties: &[Tie]) -> Watched {
+        Watched {
+            ties: ties.to_vec(),
+            ..Watched::new(table, &ties[0].column, Holds::Value)
         }
     }
 }
@@ -66,12 +76,24 @@ pub fn benchmarks_of(table: pg_sys::Oid) -> Vec<BenchmarkName> {
 
 /// Returns the column with the person's id, if the benchmark watches the table.
 pub fn subject_in(table: pg_sys::Oid, name: &BenchmarkName) -> Option<String> {
+    Some(argument_in(table, name)?.subject)
+}
+
+/// Returns the ties of the triggers on a table under the benchmark's view, in sorted order.
+pub fn ties_in(table: pg_sys::Oid, name: &BenchmarkName) -> Vec<Tie> {
+    let mut ties = argument_in(table, name).map_or_else(Vec::new, |spec| spec.ties);
+    // A rename can have changed the order.
+    ties.sort();
+    ties
+}
+
+fn argument_in(table: pg_sys::Oid, name: &BenchmarkName) -> Option<Benchmark> {
     let all = store::attachments::<Benchmark>(table);
     let own = all
         .iter()
         .filter_map(benchmark_of)
         .find(|(found, _)| found == name);
-    own.map(|(_, spec)| spec.subject.clone())
+    own.map(|(_, spec)| spec.clone())
 }
 
 /// Returns the tables that have a trigger of the benchmark.
@@ -133,6 +155,7 @@ pub fn create(
                 .collect(),
             category_column: renamed(&consent.category, "category"),
             enabled_column: renamed(&consent.enabled, "enabled"),
+            ties: watched.ties.clone(),
         };
 
         has_missed |= !has_reported(watched, name);
@@ -162,6 +185,7 @@ fn has_reported(watched: &Watched, name: &BenchmarkName) -> bool {
             }
             benchmark == *name
                 && spec.subject == watched.subject
+                && spec.ties == watched.ties
                 && check::has_all_triggers(attachment)
         })
 }

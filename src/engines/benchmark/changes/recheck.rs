@@ -1,0 +1,260 @@
+//! Reads a benchmark's view for the people whom a transaction has changed. A person who still
+//! consents, has a value and belongs to their block's group is queued for the next refresh. Anybody
+//! else gets a row in `<name>_withdrawn`, which hides their block.
+//!
+//! A *block* is a fixed set of at least k people who are published and suppressed together. Its
+//! *label* is the dimension values that they share, with NULL for any value.
+
+use super::hidden;
+use crate::engines::benchmark::name::{BenchmarkName, SOURCE, fill_placeholder, with_settings};
+use crate::engines::benchmark::over_view::failure;
+use crate::engines::benchmark::person_id::{IdType, PersonId};
+use crate::pg::catalog::lookup::{self, RelationName};
+use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
+use crate::pg::catalog::{columns, quote_ident};
+use crate::pg::limited::in_scratch_memory;
+use crate::pg::query::{self, Record, Snapshot, Statement, snapshot};
+use crate::pg::role_switch::RoleSwitch;
+use crate::pg::transaction::rewrite;
+use crate::{error, pg::catalog};
+use pgrx::pg_sys::{self, Oid};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+/// Up to this many people are read one by one. PostgreSQL passes `subject = $1` into a joined
+/// subquery with GROUP BY, but computes it for everybody under `subject = ANY ($1)`. More people
+/// share one query, because some views are computed whole under either condition.
+const MOST_SINGLE_READS: usize = 16;
+/// Limits the size of an array of ids.
+const IDS_PER_STATEMENT: usize = 250_000;
+
+/// Returns the current dimensions and the published label of the wanted people who have both. A
+/// person without a block is treated as withdrawn, because a running refresh may be forming one.
+const CURRENT: &str = "
+SELECT source.subject::<id>, source.dimensions, block.label FROM <consenting> AS source CROSS JOIN LATERAL (
+    SELECT label FROM <people> AS person JOIN <blocks> USING (block) WHERE person.subject = source.subject OFFSET 0) AS block
+WHERE source.subject = <wanted>";
+
+const QUEUE: &str = "INSERT INTO <queue> SELECT unnest($1)";
+const HIDE: &str = "INSERT INTO <withdrawn> SELECT unnest($1), '{}'<seen>";
+
+/// The value of a tied column in a changed row.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct ChangedId {
+    /// With a link, `id` is a key of that table, such as an order's id. Otherwise it is a person's.
+    pub link: Option<LinkColumns>,
+    pub id: PersonId,
+}
+
+/// The table that maps a key to a person. It has no names, which the transaction may still change.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct LinkColumns {
+    pub table: u32,
+    pub key: i16,
+    pub person: i16,
+}
+
+/// What a session caches for one benchmark.
+struct Checker {
+    name: BenchmarkName,
+    owner: Oid,
+    id_type: IdType,
+    /// The type of the view's own id, which may be a narrower integer than the stored ids.
+    subject_type: Oid,
+    relations: Vec<Oid>,
+    read_one: Statement,
+    read_many: String,
+    queue: Statement,
+    hide: Statement,
+    lookups: RefCell<BTreeMap<(LinkColumns, u32), Rc<Statement>>>,
+}
+
+impl Cacheable for Option<Checker> {
+    fn depends_on(&self, table: Oid) -> bool {
+        self.as_ref()
+            .is_none_or(|one| one.relations.contains(&table))
+    }
+}
+
+backend_state! {
+    static CHECKERS: &'static TriggerCache<Option<Checker>> = TriggerCache::leak();
+}
+
+/// Checks the `changed` ids for the benchmark with the table `withdrawn`, unless the transaction has
+/// dropped it. An error in the view hides the whole benchmark. Its message could quote another
+/// person's value, so the writer gets no warning.
+pub fn run(withdrawn: Oid, mut changed: Vec<ChangedId>) {
+    let cached = CHECKERS.with(|known| known.get(withdrawn, || Checker::new(withdrawn)));
+    let Some(checker) = &**cached else {
+        return;
+    };
+    changed.sort_unstable();
+    changed.dedup();
+
+    let check = || {
+        let read = || on_latest_rows(|| checker.partition(&checker.people(changed)));
+        match failure::attempt_to_read(read) {
+            Ok((published, others)) => {
+                checker.insert(&checker.queue, &published);
+                checker.insert(&checker.hide, &others);
+            }
+            Err(_) => failure::hide_benchmark(&checker.name),
+        }
+    };
+    RoleSwitch::restricted(checker.owner).run(|| with_settings(check));
+}
+
+/// Two transactions may each delete one of a person's two consents. The second to commit must see
+/// the first one's deletion, even under REPEATABLE READ.
+fn on_latest_rows<T>(read: impl FnOnce() -> T) -> T {
+    if snapshot::is_repeatable_read() {
+        // `New` makes the transaction's last write visible.
+        Snapshot::New.run(|| Snapshot::Latest.run(read))
+    } else {
+        Snapshot::PerQuery.run(read)
+    }
+}
+
+impl Checker {
+    fn new(withdrawn: Oid) -> Option<Checker> {
+        let name = BenchmarkName::of_table(withdrawn, "withdrawn")?;
+        let mut relations = vec![withdrawn, name.oid("queue")?];
+        let id_type = name.id_type();
+        // If the source was dropped, the statements fail, which hides the benchmark.
+        let source = name.oid(SOURCE);
+        relations.extend(source.into_iter().flat_map(rewrite::relations_of_view));
+        let subject = source.and_then(|source| columns::named(source, "subject"));
+        let subject_type = subject.map_or(id_type.oid(), |column| column.type_oid);
+
+        let current = fill_placeholder(CURRENT, "id", &id_type.name());
+        let read = |wanted: &str| name.sql(&fill_placeholder(&current, "wanted", wanted));
+        // PostgreSQL hashes the array of `= ANY` only if the types are equal.
+        let any = format!("ANY ($1::{}[])", catalog::type_name(subject_type, -1));
+        let insert = |sql| {
+            let sql = name.sql(&hidden::fill_seen(&name, sql));
+            Statement::like(&sql, &[id_type.array(Some([]))]).unpinned()
+        };
+        Some(Checker {
+            owner: lookup::owner(withdrawn)?,
+            id_type,
+            subject_type,
+            relations,
+            read_one: Statement::new(read("$1"), &[id_type.oid()]).unpinned(),
+            read_many: read(&any),
+            queue: insert(QUEUE),
+            hide: insert(HIDE),
+            lookups: RefCell::default(),
+            name,
+        })
+    }
+
+    /// Resolves the sorted `changed` ids to sorted, distinct people.
+    ///
+    /// A link is read only now. If its row has changed since the write, the trigger of the link's
+    /// own table has recorded the former person.
+    fn people(&self, changed: Vec<ChangedId>) -> Vec<PersonId> {
+        let mut people = Vec::new();
+        let is_alike =
+            |a: &ChangedId, b: &ChangedId| (a.link, a.id.id_type()) == (b.link, b.id.id_type());
+        for alike in changed.chunk_by(is_alike) {
+            let ids = alike.iter().map(|one| &one.id);
+            let Some(link) = alike[0].link else {
+                people.extend(ids.cloned());
+                continue;
+            };
+            let key_type = alike[0].id.id_type();
+            let lookup = self.lookup(link, key_type);
+            for part in alike.chunks(IDS_PER_STATEMENT) {
+                in_scratch_memory(|| {
+                    let keys = key_type.array(Some(part.iter().map(|one| &one.id)));
+                    query::for_each(&*lookup, &[keys], |row| {
+                        people.extend(self.id_type.read(row))
+                    });
+                });
+            }
+        }
+
+        // If the transaction has changed the type of the ids, its create call has read everybody.
+        people.retain(|person| person.id_type() == self.id_type && self.fits_subject(person));
+        people.sort_unstable();
+        people.dedup();
+        people
+    }
+
+    /// A `bigint` column can be tied to an `integer` subject, and contain larger numbers.
+    fn fits_subject(&self, person: &PersonId) -> bool {
+        match (person, self.subject_type) {
+            (PersonId::Integer(id), pg_sys::INT2OID) => i16::try_from(*id).is_ok(),
+            (PersonId::Integer(id), pg_sys::INT4OID) => i32::try_from(*id).is_ok(),
+            _ => true,
+        }
+    }
+
+    /// Returns the query for the people of the keys $1.
+    fn lookup(&self, link: LinkColumns, key_type: IdType) -> Rc<Statement> {
+        let cache_key = (link, key_type.oid().to_u32());
+        if let Some(known) = self.lookups.borrow().get(&cache_key) {
+            return Rc::clone(known);
+        }
+
+        let oid = link.table.into();
+        let names = lookup::column_names(oid, &[link.key, link.person]);
+        let (Some(table), [key, person]) = (RelationName::of(oid), &names[..]) else {
+            error::raise(error::undefined_relation(link.table));
+        };
+        let sql = format!(
+            "SELECT link.id::{} FROM unnest($1) AS changed (key) CROSS JOIN LATERAL (
+                 SELECT t.{} FROM {table} AS t WHERE t.{} = changed.key OFFSET 0) AS link (id)",
+            self.id_type.name(),
+            quote_ident(person),
+            quote_ident(key)
+        );
+        let statement = Rc::new(Statement::like(&sql, &[key_type.array(Some([]))]).unpinned());
+        (self.lookups.borrow_mut()).insert(cache_key, Rc::clone(&statement));
+        statement
+    }
+
+    /// Splits the sorted `people` into those whom their block still describes, and the others.
+    fn partition(&self, people: &[PersonId]) -> (Vec<PersonId>, Vec<PersonId>) {
+        let mut is_described = vec![false; people.len()];
+        let mut compare = |row: &Record| {
+            let [current, label] = [2, 3].map(|column| row.value::<Vec<Option<String>>>(column));
+            let mut pairs = label.iter().zip(&current);
+            if pairs.all(|(wanted, found)| wanted.is_none() || wanted == found)
+                && let Some(person) = self.id_type.read(row)
+                && let Ok(index) = people.binary_search(&person)
+            {
+                is_described[index] = true;
+            }
+        };
+
+        if people.len() <= MOST_SINGLE_READS {
+            for person in people {
+                query::for_each(
+                    &self.read_one,
+                    &[self.id_type.one(Some(person))],
+                    &mut compare,
+                );
+            }
+        } else {
+            for part in people.chunks(IDS_PER_STATEMENT) {
+                in_scratch_memory(|| {
+                    let wanted = self.id_type.array(Some(part));
+                    query::for_each(&self.read_many, &[wanted], &mut compare);
+                });
+            }
+        }
+
+        let mut is_described = is_described.into_iter();
+        (people.iter().cloned()).partition(|_| is_described.next() == Some(true))
+    }
+
+    fn insert(&self, statement: &Statement, people: &[PersonId]) {
+        for part in people.chunks(IDS_PER_STATEMENT) {
+            in_scratch_memory(|| {
+                query::execute(statement, &[self.id_type.array(Some(part))]);
+            });
+        }
+    }
+}

@@ -1,0 +1,64 @@
+//! Keeps an error in a benchmark's view, such as a failed cast of one person's answer, from failing
+//! the application's writes. While the view cannot be read, nobody can tell who has withdrawn. So
+//! all statistics are hidden until a refresh succeeds, which starts no cooldown by itself.
+//!
+//! The state is a row of `<name>_withdrawn` whose `subject` is NULL, which hides everything, and
+//! whose `kept` is NaN, which distinguishes it from the row of a TRUNCATE.
+
+use super::PersonView;
+use crate::engines::benchmark::name::BenchmarkName;
+use crate::error::benchmark as errors;
+use crate::pg::query;
+use crate::pg::transaction::subtransaction::{self, attempt, sql_error_code};
+use pgrx::PgLogLevel;
+use pgrx::PgSqlErrorCode::{
+    ERRCODE_LOCK_NOT_AVAILABLE, ERRCODE_T_R_DEADLOCK_DETECTED, ERRCODE_T_R_SERIALIZATION_FAILURE,
+};
+
+/// Inserts the row even if there is one. A running refresh may delete that one without having seen
+/// this transaction's writes.
+const HIDE: &str = "INSERT INTO <withdrawn> (subject, kept) VALUES (NULL, '{NaN}')";
+const FAILURES: &str = "FROM <withdrawn> WHERE subject IS NULL AND kept = '{NaN}'";
+
+/// Reads the view as a refresh does, and so raises its error.
+pub const READ_SOURCE: &str = "SELECT count(source) FROM <source> AS source";
+
+/// Runs `work`, and returns the message of its error. An error that a client can resolve by
+/// repeating the transaction says nothing about the view, and is raised.
+pub fn attempt_to_read<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+    attempt(work).map_err(|failure| match sql_error_code(&failure) {
+        ERRCODE_LOCK_NOT_AVAILABLE
+        | ERRCODE_T_R_DEADLOCK_DETECTED
+        | ERRCODE_T_R_SERIALIZATION_FAILURE => failure.rethrow(),
+        _ => subtransaction::message(&failure),
+    })
+}
+
+pub fn hide_benchmark(name: &BenchmarkName) {
+    query::execute(&name.sql(HIDE), &[]);
+}
+
+pub fn is_hidden(name: &BenchmarkName) -> bool {
+    query::is_true(
+        &name.sql(&format!("SELECT EXISTS (SELECT {FAILURES})")),
+        &[],
+    )
+}
+
+/// Runs `refresh`, and returns whether it has succeeded. Over a view, a failure becomes a warning,
+/// because an error would also roll back the row that hides the benchmark.
+pub fn run_refresh(name: &BenchmarkName, refresh: impl FnOnce()) -> bool {
+    if PersonView::of(name).is_none() {
+        refresh();
+        return true;
+    }
+
+    let Err(reason) = attempt_to_read(refresh) else {
+        return true;
+    };
+    // Replace the earlier rows, so that they do not accumulate while the view is broken.
+    query::execute(&name.sql(&format!("DELETE {FAILURES}")), &[]);
+    hide_benchmark(name);
+    errors::failed_refresh(&name.view(), &reason).report(PgLogLevel::WARNING);
+    false
+}

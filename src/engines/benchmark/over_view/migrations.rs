@@ -1,0 +1,114 @@
+//! Keeps the triggers of a benchmark in line with its view. CREATE OR REPLACE VIEW can make the view
+//! read other tables, and dropping a foreign key can let a joined row vanish unnoticed.
+
+use super::plan::WatchPlan;
+use super::{PersonView, failure};
+use crate::attachment::problem::{ProblemCollector, ProblemLevel};
+use crate::engines::benchmark::changes::report;
+use crate::engines::benchmark::consent;
+use crate::engines::benchmark::name::BenchmarkName;
+use crate::engines::benchmark::publish::refresh::refresh;
+use crate::engines::benchmark::setup::triggers;
+use crate::error::{self, benchmark as errors};
+use crate::pg::catalog::lookup::RelationName;
+use crate::pg::transaction::rollback::{self, Forget};
+use crate::pg::transaction::{self, rewrite};
+use crate::pg::{query, writer};
+use pgrx::pg_sys::{Oid, SubTransactionId, panic::ErrorReport};
+use std::cell::RefCell;
+
+backend_state! {
+    /// The tables `<name>_withdrawn` of the benchmarks that a replaced view has left unsafe. Unlike
+    /// a benchmark's name, an OID survives the renaming of its schema.
+    static OUTDATED: RefCell<Vec<(SubTransactionId, Oid)>> = {
+        rollback::subscribe(&Forget(forget));
+        RefCell::default()
+    };
+}
+
+fn forget(first: SubTransactionId) {
+    OUTDATED.with_borrow_mut(|all| all.retain(|(by, _)| *by < first));
+}
+
+/// Adds the reasons why the view is no longer safe to publish.
+pub fn find_problems(name: &BenchmarkName, target: &PersonView, check: &mut ProblemCollector) {
+    consent::check_view(check, &target.view);
+    let plan = match WatchPlan::of(target) {
+        Ok(plan) => plan,
+        Err(refusal) => return check.refuse(*refusal),
+    };
+
+    // A restore creates the triggers table by table, so their absence rejects no migration.
+    for one in plan.unreported(|table| triggers::ties_in(table, name)) {
+        if one.can_withdraw {
+            let error = errors::view_needs_triggers(&name.view(), &one.table.name.to_string());
+            check.add_message(error.message().to_owned(), ProblemLevel::MissingOrDisabled);
+        }
+    }
+}
+
+/// Runs after CREATE OR REPLACE VIEW of `replaced`, and refreshes the benchmark if it reads that
+/// view. If the new query is unsafe with the existing triggers, hides the benchmark instead, and
+/// fails the commit unless the transaction has corrected that.
+pub fn follow_replaced_view(name: &BenchmarkName, replaced: Oid) {
+    let Some(target) = PersonView::of(name) else {
+        return;
+    };
+    // pg_dump restores a view that groups by a primary key in two steps, the second of which can
+    // come between the triggers of two tables.
+    if !rewrite::relations_of_view(target.view.oid).contains(&replaced)
+        || writer::is_restore(target.view.owner)
+    {
+        return;
+    }
+
+    let is_safe = objection(name, &target).is_none();
+    name.owner_switch().run(|| {
+        if !is_safe || !refresh(&name.view(), true) {
+            query::execute(&name.sql(report::HIDE_EVERYBODY), &[]);
+        }
+    });
+    if !is_safe {
+        let outdated = (rollback::subtransaction(), name.required("withdrawn"));
+        OUTDATED.with_borrow_mut(|all| all.push(outdated));
+        transaction::before_commit(refuse_outdated);
+    }
+}
+
+fn refuse_outdated() {
+    for (_, withdrawn) in OUTDATED.take() {
+        if let Some(name) = BenchmarkName::of_table(withdrawn, "withdrawn")
+            && let Some(target) = PersonView::of(&name)
+            && let Some(error) = objection(&name, &target)
+        {
+            error::raise(error);
+        }
+    }
+}
+
+/// Returns the error of a create call for this view, or the one that asks for such a call because
+/// the view needs other triggers.
+fn objection(name: &BenchmarkName, target: &PersonView) -> Option<ErrorReport> {
+    let mut refusals = consent::other_owners(&target.view).into_iter();
+    if let Some(refusal) = refusals
+        .next()
+        .or_else(|| Some(consent::open_view(&target.view)?.0))
+    {
+        return Some(refusal);
+    }
+    let needed = match WatchPlan::of(target) {
+        Ok(plan) => plan.triggers(),
+        Err(refusal) => return Some(*refusal),
+    };
+
+    let watched = triggers::tables(name).into_iter();
+    for table in needed.keys().map(|oid| Oid::from(*oid)).chain(watched) {
+        if needed.get(&table.to_u32()) != Some(&triggers::ties_in(table, name)) {
+            let table = RelationName::of(table).unwrap_or_default().to_string();
+            return Some(errors::view_needs_triggers(&name.view(), &table));
+        }
+    }
+
+    let search = || failure::attempt_to_read(|| target.has_repeated_people());
+    (name.owner_switch().run(search) == Ok(true)).then(|| target.repeated_people_error())
+}
