@@ -13,7 +13,7 @@ use crate::engines::benchmark::brackets::{
     self,
     source::{BracketGroup, SourceBrackets},
 };
-use crate::engines::benchmark::changes::hidden;
+use crate::engines::benchmark::changes::{hidden, pending};
 use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::BenchmarkName;
 use crate::engines::benchmark::person_id::IdType;
@@ -133,6 +133,7 @@ impl PublishedBenchmark {
             return Vec::new();
         }
 
+        pending::check_before_reading(name);
         name.owner_switch().run(|| {
             let definition = "SELECT dimensions, <k>, band::bigint, step FROM <benchmark>";
             let has_series = name.has_series();
