@@ -11,6 +11,7 @@ use crate::engines::benchmark::spec::{Link, Tie};
 use crate::pg::catalog::{self, columns, lookup};
 use crate::pg::rows::row::{StoredColumn, TriggerTuple, is_same};
 use crate::pg::transaction::table_lock;
+use crate::pg::trees::view_inputs::ViewInputs;
 use pgrx::pg_sys::Oid;
 
 pub struct ChangeCollector {
@@ -63,8 +64,10 @@ impl ChangeCollector {
                 link,
             })
         };
-        let mut views = consent.source_inputs.relations();
-        views.retain(|one| lookup::is_view(*one));
+        let mut views = inputs.map(ViewInputs::relations).concat();
+        views.retain(|one| lookup::is_view(*one) && *one != consent.relation.oid);
+        views.sort_by_key(|view| view.to_u32());
+        views.dedup();
         Some(ChangeCollector {
             withdrawn,
             ties: ties.iter().map(resolve).collect::<Option<_>>()?,

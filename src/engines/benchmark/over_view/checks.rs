@@ -9,11 +9,12 @@ use crate::engines::benchmark::name::BenchmarkName;
 use crate::engines::benchmark::setup::{checks::own, triggers};
 use crate::engines::benchmark::spec::Tie;
 use crate::error::benchmark as errors;
-use crate::pg::catalog::{quote_ident, quote_literal};
+use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::query;
 use crate::pg::trees::unindexed::affordable_percent;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
+use std::collections::BTreeMap;
 
 /// Checks whether the table $1, or each of its partitions, has an index that begins with the column
 /// $2.
@@ -50,9 +51,10 @@ fn create_index(table: &Table, tie: &Tie) -> String {
 
 /// Adds the tables that are read only daily to the findings of `benchmark_age`.
 pub fn with_daily_tables(mut ages: Vec<Finding>) -> Vec<Finding> {
-    let names = triggers::benchmarks();
+    let names = benchmarks_over_views().into_iter();
+    let names: BTreeMap<_, _> = names.map(|name| (name.view(), name)).collect();
     for age in &mut ages {
-        if let Some(name) = names.iter().find(|name| name.view() == age.object)
+        if let Some(name) = names.get(&age.object)
             && let Some(Ok(plan)) = PersonView::of(name).as_ref().map(WatchPlan::of)
             && let Some(tables) = plan.daily_tables(|table| triggers::ties_in(table, name))
         {
@@ -65,8 +67,8 @@ pub fn with_daily_tables(mut ages: Vec<Finding>) -> Vec<Finding> {
 /// Finds the benchmarks that an error in their view has hidden. The error's message is omitted,
 /// because it can quote a person's value.
 pub fn failures() -> Vec<Finding> {
-    guard::each(own(triggers::benchmarks()), |name| {
-        if PersonView::of(&name).is_none() || !failure::is_hidden(&name) {
+    guard::each(own(benchmarks_over_views()), |name| {
+        if !failure::is_hidden(&name) {
             return None;
         }
         let detail = "publishes nothing until a refresh succeeds, because its view raised an error";
@@ -91,20 +93,23 @@ pub fn failures() -> Vec<Finding> {
 
 /// Finds the large tables that each write reads whole to check one person.
 pub fn missing_indexes() -> Vec<Finding> {
-    guard::each(own(triggers::benchmarks()), |name| {
-        let mut findings = Vec::new();
-        for table in triggers::tables(&name).into_iter().filter_map(Table::of) {
-            for tie in triggers::ties_in(table.oid, &name) {
-                if affordable_percent(table.oid, vec![tie.column.clone()]).is_some() {
-                    let detail = format!(
-                        "column \"{}\" of {} has no index, so a write to the benchmark's tables reads that whole table",
-                        tie.column, table.name
-                    );
-                    let fix = Fix::repair("to create it", create_index(&table, &tie));
-                    findings.push(Finding::warning(name.view(), detail).with_fix(fix));
-                }
-            }
-        }
-        findings
+    let mut tables = triggers::tied_tables();
+    tables.retain(|(_, table, _)| table.owner == catalog::current_user());
+    guard::each(tables, |(name, table, mut ties)| {
+        ties.retain(|tie| affordable_percent(table.oid, vec![tie.column.clone()]).is_some());
+        let finding = |tie: &Tie| {
+            let detail = format!(
+                "column \"{}\" of {} has no index, so a write to the benchmark's tables reads that whole table",
+                tie.column, table.name
+            );
+            let fix = Fix::repair("to create it", create_index(&table, tie));
+            Finding::warning(name.view(), detail).with_fix(fix)
+        };
+        ties.iter().map(finding).collect::<Vec<_>>()
     })
+}
+
+fn benchmarks_over_views() -> Vec<BenchmarkName> {
+    let tables = triggers::tied_tables().into_iter();
+    tables.map(|(name, ..)| name).collect()
 }

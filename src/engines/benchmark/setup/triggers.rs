@@ -2,8 +2,8 @@
 //! [`crate::engines::benchmark::changes::report`]. An *attachment* is one benchmark's triggers on
 //! one *watched* table, with their JSON argument.
 
-use crate::attachment::check;
 use crate::attachment::store::{self, Attachment};
+use crate::attachment::{check, table::Table};
 use crate::engines::benchmark::consent;
 use crate::engines::benchmark::name::{BenchmarkName, TABLES};
 use crate::engines::benchmark::spec::{Benchmark, Holds, Tie};
@@ -94,6 +94,19 @@ fn argument_in(table: pg_sys::Oid, name: &BenchmarkName) -> Option<Benchmark> {
         .filter_map(benchmark_of)
         .find(|(found, _)| found == name);
     own.map(|(_, spec)| spec.clone())
+}
+
+/// Returns each table under the view of a benchmark, with the ties of its triggers.
+pub fn tied_tables() -> Vec<(BenchmarkName, Table, Vec<Tie>)> {
+    let mut all = Vec::new();
+    for attachment in store::all::<Benchmark>() {
+        if let Some((name, spec)) = benchmark_of(&attachment)
+            && !spec.ties.is_empty()
+        {
+            all.push((name, attachment.table.clone(), spec.ties.clone()));
+        }
+    }
+    all
 }
 
 /// Returns the tables that have a trigger of the benchmark.

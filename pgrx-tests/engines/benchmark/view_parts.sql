@@ -1,0 +1,47 @@
+-- The parts from which views over the tables of shop.sql are assembled. `refusal` matches the error if the part is unsafe.
+-- `is_daily` marks a safe part that reads a table without triggers.
+CREATE TABLE parts (kind text, expression text, joins text, refusal text, is_daily boolean);
+INSERT INTO parts VALUES
+    ('agrees', 'u.shares', '', NULL, false),
+    ('agrees', 's.shares', 'JOIN settings s ON s.id = u.settings_id', NULL, false),
+    ('agrees', '(SELECT granted FROM answers WHERE user_id = u.id ORDER BY id DESC LIMIT 1)', '', NULL, false),
+    ('agrees', 'a.granted', 'LEFT JOIN (SELECT DISTINCT ON (user_id) * FROM answers ORDER BY user_id, id DESC) a ON a.user_id = u.id', NULL, false),
+    ('agrees', 'a.granted', 'JOIN (SELECT *, row_number() OVER (PARTITION BY user_id ORDER BY id DESC) AS n FROM answers) a ON a.user_id = u.id AND a.n = 1', NULL, false),
+    ('agrees', 'u.id IN (SELECT user_id FROM answers WHERE granted)', '', NULL, false),
+    ('agrees', 'EXISTS (SELECT FROM profiles p JOIN consents c ON c.profile_id = p.id WHERE p.user_id = u.id AND NOT c.is_revoked)', '', NULL, false),
+    ('agrees', 'p.id IN (SELECT profile_id FROM consents WHERE NOT is_revoked)', 'JOIN (TABLE profiles) p ON p.user_id = u.id', NULL, false),
+    ('agrees', 'NOT EXISTS (SELECT FROM bans WHERE user_id = u.id) AND NOT EXISTS (SELECT FROM bans WHERE moderator_id = u.id)', '', NULL, false),
+    ('agrees', 'a.id IS NOT NULL', 'LEFT JOIN (SELECT user_id AS id FROM answers WHERE granted EXCEPT SELECT user_id FROM bans) a ON a.id = u.id', NULL, false),
+    ('agrees', '(SELECT count(*) > 0 FROM orders o LEFT JOIN products r ON r.id = o.total WHERE o.user_id = u.id)', '', NULL, false),
+    ('agrees', '(SELECT takes_part FROM teams WHERE id = u.team_id)', '', 'consent .* public.teams', NULL),
+    ('agrees', 'boss.shares', 'LEFT JOIN users boss ON boss.id = u.manager_id', 'consent .* public.users', NULL),
+    ('agrees', 'u.id NOT IN (SELECT user_id FROM bans)', '', 'consent .* public.bans', NULL),
+    ('agrees', 'NOT EXISTS (SELECT FROM bans WHERE user_id = u.id OR moderator_id = u.id)', '', 'consent .* public.bans', NULL),
+    ('agrees', '(SELECT count(*) < 3 FROM orders o LEFT JOIN products r ON r.price > o.total WHERE o.user_id = u.id)', '', 'consent .* public.products', NULL),
+    ('agrees', '(SELECT i.amount > 0 FROM orders o JOIN items i ON i.order_id = o.id JOIN products r ON r.id = i.product_id WHERE o.user_id = u.id ORDER BY r.price LIMIT 1)', '', 'consent .* public.products', NULL),
+    ('agrees', 'a.granted', 'LEFT JOIN (SELECT * FROM answers ORDER BY id DESC LIMIT 40) a ON a.user_id = u.id', 'different people in public.answers', NULL),
+    ('agrees', 'a.n < 40', 'JOIN (SELECT user_id, rank() OVER (ORDER BY id) AS n FROM answers) a ON a.user_id = u.id', 'different people in public.answers', NULL),
+    ('amount', 'u.salary', '', NULL, false),
+    ('amount', '(SELECT avg(total) FROM orders WHERE user_id = u.id)', '', NULL, false),
+    ('amount', 'spent.sum', 'JOIN (SELECT o.user_id, sum(amount) FROM orders o JOIN items i ON i.order_id = o.id GROUP BY 1) spent ON spent.user_id = u.id', NULL, false),
+    ('amount', 'spent.sum', 'LEFT JOIN (SELECT id, sum(x) FROM (SELECT user_id, total FROM orders UNION ALL SELECT id, salary / 500 FROM users) both_ (id, x) GROUP BY id) spent ON spent.id = u.id', NULL, false),
+    ('amount', 'spent.sum', 'CROSS JOIN LATERAL (SELECT sum(amount + price) FROM orders o, items i, products r WHERE i.order_id = o.id AND r.id = i.product_id AND o.user_id = u.id AND r.is_listed) spent', NULL, true),
+    ('amount', 'spent.sum', 'JOIN (SELECT o.user_id, sum(amount + price) FROM orders o JOIN items i ON i.order_id = o.id JOIN products r ON r.id = i.product_id GROUP BY 1) spent ON spent.user_id = u.id', NULL, true),
+    ('amount', 'spent.sum', 'JOIN (SELECT o.user_id, sum(amount) FROM orders o JOIN items i ON i.order_id = o.id JOIN products r ON r.id = i.product_id WHERE r.is_listed GROUP BY 1) spent ON spent.user_id = u.id', 'change in public.products', NULL),
+    ('amount', 'spent.sum', 'JOIN (SELECT o.user_id, sum(amount + price) FROM orders o JOIN items i ON i.order_id = o.id JOIN products r ON r.id = i.product_id GROUP BY 1 HAVING max(price) > 0) spent ON spent.user_id = u.id', 'change in public.products', NULL),
+    ('place', '''town''::text', '', NULL, false),
+    ('place', 'home.town', 'LEFT JOIN profiles home ON home.user_id = u.id', NULL, false),
+    ('place', 't.name', 'JOIN teams t ON t.id = u.team_id', NULL, true),
+    ('place', 't.name', 'LEFT JOIN teams t ON t.id = u.team_id AND t.takes_part', NULL, true),
+    ('place', 't.name', 'JOIN teams t ON t.id = u.team_id AND t.takes_part', 'change in public.teams.*only once a day.*wrong for a consent or a deletion', NULL),
+    ('place', 't.name', 'JOIN teams t ON t.id = u.manager_id', 'change in public.teams', NULL),
+    ('filter', 'true', '', NULL, false),
+    ('filter', 'u.salary > 42000', '', NULL, false),
+    ('filter', 'b.user_id IS NULL', 'LEFT JOIN bans b ON b.user_id = u.id', NULL, false),
+    ('filter', 'u.id IN (SELECT user_id FROM orders)', '', NULL, false),
+    ('filter', 'u.salary > (SELECT min(salary) FROM users)', '', 'change in public.users', NULL),
+    ('filter', 'tt.id IS NOT NULL', 'LEFT JOIN teams tt ON tt.id = u.team_id AND tt.takes_part', 'change in public.teams', NULL);
+
+CREATE FUNCTION assemble(agrees parts, amount parts, place parts, filter parts) RETURNS text LANGUAGE sql
+RETURN format('SELECT u.id, (%s)::numeric AS amount, %s AS agrees, %s AS place FROM users u %s WHERE %s', amount.expression,
+              agrees.expression, place.expression, concat_ws(' ', agrees.joins, amount.joins, place.joins, filter.joins), filter.expression);
