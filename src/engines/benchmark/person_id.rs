@@ -1,5 +1,6 @@
 //! The id of a person: a uuid, an integer or a text.
 
+use crate::pg::catalog::columns;
 use crate::pg::query::Record;
 use crate::pg::rows::array;
 use crate::pg::rows::row::{StoredColumn, TriggerTuple};
@@ -105,6 +106,48 @@ impl IdType {
             (IdType::Integer, None) => DatumWithOid::null::<Vec<i64>>(),
             (IdType::Text, None) => DatumWithOid::null::<Vec<StoredText>>(),
         }
+    }
+}
+
+/// The type of an application's column with ids, for comparing that column with a list. PostgreSQL
+/// hashes the list of `= ANY` only if both types are equal. It would compare each row's `integer`
+/// with every element of a `bigint[]`.
+#[derive(Clone, Copy)]
+pub struct IdColumn {
+    id_type: IdType,
+    base_type: pg_sys::Oid,
+}
+
+impl IdColumn {
+    /// Returns `None` if the relation has no such column, or if it cannot store ids.
+    pub fn named(relation: pg_sys::Oid, column: &str) -> Option<IdColumn> {
+        let base_type = catalog::base_type(columns::named(relation, column)?.type_oid);
+        let id_type = IdType::of(base_type)?;
+        Some(IdColumn { id_type, base_type })
+    }
+
+    /// Returns the array type to which a list must be cast, after removing the ids that do not fit.
+    pub fn list_type(self) -> String {
+        format!("{}[]", catalog::type_name(self.base_type, -1))
+    }
+
+    /// Another table's `bigint` column can contain a number that is too large for this one.
+    pub fn fits(self, person: &PersonId) -> bool {
+        match (person, self.base_type) {
+            (PersonId::Integer(id), pg_sys::INT2OID) => i16::try_from(*id).is_ok(),
+            (PersonId::Integer(id), pg_sys::INT4OID) => i32::try_from(*id).is_ok(),
+            _ => person.id_type() == self.id_type,
+        }
+    }
+
+    /// Converts the texts that are valid ids of this column to a query argument. A key in an audit
+    /// log may have an earlier type, or be a pseudonym. `None` becomes a NULL array.
+    pub fn list_of_texts(self, texts: Option<&Vec<String>>) -> DatumWithOid<'static> {
+        let parse = |texts: &Vec<String>| -> Vec<PersonId> {
+            let ids = texts.iter().filter_map(|text| self.id_type.parse(text));
+            ids.filter(|id| self.fits(id)).collect()
+        };
+        self.id_type.array(texts.map(parse).as_ref())
     }
 }
 

@@ -6,10 +6,10 @@
 use super::existing;
 use crate::attachment::feature::{ColumnTexts, ConsentRule};
 use crate::attachment::table::Table;
-use crate::engines::benchmark::person_id::IdType;
+use crate::engines::benchmark::person_id::IdColumn;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::owner_rights::as_owner;
-use crate::pg::query;
+use crate::pg::query::{self, Uncached};
 use crate::pg::trees::projection::WithQueryColumn;
 use pgrx::pg_sys::Oid;
 
@@ -36,12 +36,13 @@ fn rule_of(view: &Table) -> Option<ConsentRule> {
     let mut inputs = lookup::column_names(table.oid, &consent.inputs);
     inputs.push(person.clone());
 
+    let id_column = IdColumn::named(table.oid, &person)?;
     let statement = format!(
-        "SELECT {id}::text FROM {table} AS t WHERE ({consent}) AND ($1 IS NULL OR {id} = ANY ($1::{id_type}[]))",
+        "SELECT {id}::text FROM {table} AS t WHERE ({consent}) AND ($1 IS NULL OR {id} = ANY ($1::{list}))",
         id = subject.sql,
         table = table.name,
         consent = consent.sql,
-        id_type = IdType::of(table.column(&person)?.base_type)?.name(),
+        list = id_column.list_type(),
     );
     let owner = view.owner;
     Some(ConsentRule {
@@ -54,8 +55,10 @@ fn rule_of(view: &Table) -> Option<ConsentRule> {
         inputs,
         matches: None,
         read_keys: Box::new(move |rows: ColumnTexts| {
-            let people = [rows(&person).into()];
-            vec![as_owner(owner, || query::values(&statement, &people))]
+            let people = [id_column.list_of_texts(rows(&person).as_ref())];
+            vec![as_owner(owner, || {
+                query::values(Uncached(&statement), &people)
+            })]
         }),
     })
 }

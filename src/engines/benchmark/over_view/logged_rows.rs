@@ -4,7 +4,7 @@
 
 use crate::attachment::feature::ColumnTexts;
 use crate::attachment::table::Table;
-use crate::engines::benchmark::person_id::IdType;
+use crate::engines::benchmark::person_id::IdColumn;
 use crate::engines::benchmark::spec::{Link, Tie};
 use crate::error;
 use crate::pg::catalog::quote_ident;
@@ -29,20 +29,16 @@ pub fn people(ties: &[Tie], owner: Oid, rows: ColumnTexts) -> Option<Vec<String>
     Some(people)
 }
 
-/// A key in the log may be a pseudonym that an erasure has left, or have an earlier type. Such a key
-/// is skipped, because its cast would fail.
-fn look_up(link: &Link, mut keys: Vec<String>) -> Vec<String> {
-    let key = Table::parse(&link.table).and_then(|table| table.column(&link.key));
-    let Some(key_type) = key.and_then(|key| IdType::of(key.base_type)) else {
+fn look_up(link: &Link, keys: Vec<String>) -> Vec<String> {
+    let table = Table::parse(&link.table);
+    let Some(key_column) = table.and_then(|table| IdColumn::named(table.oid, &link.key)) else {
         error::raise(error::undefined_column(&link.table, &link.key));
     };
-    keys.retain(|key| key_type.parse(key).is_some());
 
     let [key, person] = [&link.key, &link.person].map(|name| quote_ident(name));
     let statement = format!(
-        "SELECT link.{person}::text FROM unnest($1::{}[]) AS wanted (id) JOIN {} AS link ON link.{key} = wanted.id",
-        key_type.name(),
+        "SELECT link.{person}::text FROM unnest($1) AS wanted (id) JOIN {} AS link ON link.{key} = wanted.id",
         link.table
     );
-    query::values(&statement, &[keys.into()])
+    query::values(&statement, &[key_column.list_of_texts(Some(&keys))])
 }

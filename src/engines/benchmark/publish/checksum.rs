@@ -38,7 +38,7 @@ const IS_FEW: &str = "SELECT $1 <= sum(people) / 4 FROM <groups>";
 
 /// Checks whether one row has all of a person's data. Other sources have several rows for a person,
 /// whose sum never agrees, or are too costly to read twice.
-pub fn has_row_per_person(name: &BenchmarkName) -> bool {
+fn has_row_per_person(name: &BenchmarkName) -> bool {
     let consent = name.consent();
     consent.is_some_and(|consent| name.person_row(&consent).is_some())
 }

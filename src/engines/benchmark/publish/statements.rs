@@ -41,7 +41,8 @@ UNION SELECT subject, NULL, subject IS NULL FROM withdrawn
 UNION ALL SELECT NULL, block, false FROM hidden";
 
 /// Copies the latest value of the people $1 from the source to `<people>`, and updates the numbers
-/// of people in `<groups>`. A person who left the source gets the value NULL. Returns these rows:
+/// of people in `<groups>`. A person who left the source gets the value NULL. $2 has those of $1 that
+/// fit the type of the source's ids. Returns these rows:
 ///
 /// - `(person, NULL, false)` if the person left, or has other dimension values now;
 /// - `(NULL, block, false)` for each block with one of the people $1;
@@ -55,7 +56,7 @@ WITH latest AS MATERIALIZED (
     SELECT DISTINCT ON (<key>) <key>, value, bucket, dimensions COLLATE \"C\",
            min(dimensions COLLATE \"C\") OVER own <> max(dimensions COLLATE \"C\") OVER own
            OR count(*) OVER own > 1 AND nth_value(observed_at, 2) OVER own IS NOT DISTINCT FROM observed_at AS is_ambiguous
-    FROM <consenting> AS source WHERE $1 IS NULL OR cardinality($1) > 0 AND <source_id> = ANY ($1)
+    FROM <consenting> AS source WHERE $1 IS NULL OR cardinality($1) > 0 AND subject = ANY ($2::<list>)
     WINDOW own AS (PARTITION BY <key> ORDER BY <latest_first> ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING)
     ORDER BY <key>, <latest_first>),
 former AS MATERIALIZED (SELECT <key>, dimensions, value, bucket, block FROM <people> WHERE <changed>),
