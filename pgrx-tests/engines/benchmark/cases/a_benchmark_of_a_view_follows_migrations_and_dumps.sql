@@ -23,9 +23,10 @@ RETURN test.fails(format($$SELECT test.dblink_exec('other', %L)$$, 'SET ROLE sho
 \set replace 'CREATE OR REPLACE VIEW agreed WITH (security_invoker) AS SELECT profile_id AS id FROM consents WHERE NOT is_revoked '
 CALL withdraws(:'replace' || 'AND profile_id <> 7', :'replace');
 \set with_bans 'AND NOT EXISTS (SELECT FROM bans WHERE user_id = profile_id)'
+SELECT pg_get_viewdef('per_person') AS query \gset
 SELECT is_refused(:'replace' || :'with_bans', '2BP01', 'needs other triggers on public.bans.*Repeat'),
        is_refused(:'replace' || 'LIMIT 40', '22023', 'public.consents'),
-       is_refused('CREATE OR REPLACE VIEW per_person AS ' || replace(pg_get_viewdef('per_person'), 'GROUP BY', 'GROUP BY o.id,'), '22023', 'several rows'),
+       is_refused('CREATE OR REPLACE VIEW per_person AS ' || replace(:'query', 'GROUP BY', 'GROUP BY o.id,'), '22023', 'several rows'),
        is_refused('ALTER TABLE users DROP CONSTRAINT users_team_id_fkey', '2BP01', 'change in public.teams');
 BEGIN;
 SAVEPOINT before_replacing;

@@ -5,7 +5,7 @@
 //! A transaction that reads or refreshes the benchmark checks them earlier. The commit then checks
 //! them again, because other sessions may have committed changes of the same people since.
 
-use super::recheck::{self, ChangedId};
+use super::recheck::{self, ChangedId, CheckTime};
 use crate::engines::benchmark::name::BenchmarkName;
 use crate::engines::benchmark::person_id::PersonId;
 use crate::pg::limited::{self, MemoryGrowth};
@@ -89,19 +89,23 @@ pub fn check_before_reading(name: &BenchmarkName) {
     if !CHANGES.with_borrow(FxHashMap::is_empty)
         && let Some(withdrawn) = name.oid("withdrawn")
     {
-        check(withdrawn);
+        check(withdrawn, CheckTime::BeforeReading);
     }
 }
 
 fn check_at_commit() {
-    let benchmarks: Vec<_> = CHANGES.with_borrow_mut(|all| {
+    let mut benchmarks: Vec<_> = CHANGES.with_borrow_mut(|all| {
         all.values_mut().for_each(|changes| changes.checked = 0);
         all.keys().copied().collect()
     });
-    benchmarks.into_iter().for_each(check);
+    // Each check locks its people, so all sessions must use one order.
+    benchmarks.sort_by_key(|withdrawn| withdrawn.to_u32());
+    for withdrawn in benchmarks {
+        check(withdrawn, CheckTime::AtCommit);
+    }
 }
 
-fn check(withdrawn: Oid) {
+fn check(withdrawn: Oid, time: CheckTime) {
     let unchecked = CHANGES.with_borrow(|all| {
         let changes = all.get(&withdrawn)?;
         let ids = changes.ids[changes.checked..].iter();
@@ -111,7 +115,7 @@ fn check(withdrawn: Oid) {
         return;
     };
 
-    recheck::run(withdrawn, ids);
+    recheck::run(withdrawn, ids, time);
     let by = rollback::subtransaction();
     CHANGES.with_borrow_mut(|all| {
         all.entry(withdrawn)

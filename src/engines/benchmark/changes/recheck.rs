@@ -5,27 +5,32 @@
 //! A *block* is a fixed set of at least k people who are published and suppressed together. Its
 //! *label* is the dimension values that they share, with NULL for any value.
 
-use super::hidden;
+use super::{hidden, queue};
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE, fill_placeholder, with_settings};
 use crate::engines::benchmark::over_view::failure;
-use crate::engines::benchmark::person_id::{IdType, PersonId};
+use crate::engines::benchmark::person_id::{IdColumn, IdType, PersonId};
+use crate::error;
 use crate::pg::catalog::lookup::{self, RelationName};
+use crate::pg::catalog::quote_ident;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
-use crate::pg::catalog::{columns, quote_ident};
 use crate::pg::limited::in_scratch_memory;
-use crate::pg::query::{self, Record, Snapshot, Statement, snapshot};
+use crate::pg::query::{self, Record, Snapshot, Statement, Uncached, snapshot};
 use crate::pg::role_switch::RoleSwitch;
-use crate::pg::transaction::rewrite;
-use crate::{error, pg::catalog};
+use crate::pg::transaction::advisory_lock::{self, LockTarget};
+use crate::pg::transaction::{rewrite, table_lock};
 use pgrx::pg_sys::{self, Oid};
+use rustc_hash::FxBuildHasher;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::BuildHasher;
 use std::rc::Rc;
 
 /// Up to this many people are read one by one. PostgreSQL passes `subject = $1` into a joined
 /// subquery with GROUP BY, but computes it for everybody under `subject = ANY ($1)`. More people
 /// share one query, because some views are computed whole under either condition.
 const MOST_SINGLE_READS: usize = 16;
+/// Limits the entries in PostgreSQL's shared table of locks.
+const MOST_LOCKED_PEOPLE: usize = 50;
 /// Limits the size of an array of ids.
 const IDS_PER_STATEMENT: usize = 250_000;
 
@@ -36,8 +41,13 @@ SELECT source.subject::<id>, source.dimensions, block.label FROM <consenting> AS
     SELECT label FROM <people> AS person JOIN <blocks> USING (block) WHERE person.subject = source.subject OFFSET 0) AS block
 WHERE source.subject = <wanted>";
 
-const QUEUE: &str = "INSERT INTO <queue> SELECT unnest($1)";
 const HIDE: &str = "INSERT INTO <withdrawn> SELECT unnest($1), '{}'<seen>";
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum CheckTime {
+    BeforeReading,
+    AtCommit,
+}
 
 /// The value of a tied column in a changed row.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -60,12 +70,12 @@ struct Checker {
     name: BenchmarkName,
     owner: Oid,
     id_type: IdType,
-    /// The type of the view's own id, which may be a narrower integer than the stored ids.
-    subject_type: Oid,
+    source_id: IdColumn,
+    queue: Oid,
+    withdrawn: Oid,
     relations: Vec<Oid>,
     read_one: Statement,
     read_many: String,
-    queue: Statement,
     hide: Statement,
     lookups: RefCell<BTreeMap<(LinkColumns, u32), Rc<Statement>>>,
 }
@@ -84,7 +94,7 @@ backend_state! {
 /// Checks the `changed` ids for the benchmark with the table `withdrawn`, unless the transaction has
 /// dropped it. An error in the view hides the whole benchmark. Its message could quote another
 /// person's value, so the writer gets no warning.
-pub fn run(withdrawn: Oid, mut changed: Vec<ChangedId>) {
+pub fn run(withdrawn: Oid, mut changed: Vec<ChangedId>, time: CheckTime) {
     let cached = CHECKERS.with(|known| known.get(withdrawn, || Checker::new(withdrawn)));
     let Some(checker) = &**cached else {
         return;
@@ -92,15 +102,19 @@ pub fn run(withdrawn: Oid, mut changed: Vec<ChangedId>) {
     changed.sort_unstable();
     changed.dedup();
 
-    let check = || {
-        let read = || on_latest_rows(|| checker.partition(&checker.people(changed)));
-        match failure::attempt_to_read(read) {
-            Ok((published, others)) => {
-                checker.insert(&checker.queue, &published);
-                checker.insert(&checker.hide, &others);
-            }
-            Err(_) => failure::hide_benchmark(&checker.name),
+    let read = || {
+        let people = on_latest_rows(|| checker.people(changed));
+        if time == CheckTime::AtCommit {
+            checker.wait_for_other_commits(&people);
         }
+        on_latest_rows(|| checker.partition(&people))
+    };
+    let check = || match failure::attempt_to_read(read) {
+        Ok((published, others)) => {
+            queue::insert(checker.queue, checker.id_type, &published);
+            checker.hide(&others);
+        }
+        Err(_) => failure::hide_benchmark(&checker.name),
     };
     RoleSwitch::restricted(checker.owner).run(|| with_settings(check));
 }
@@ -119,31 +133,26 @@ fn on_latest_rows<T>(read: impl FnOnce() -> T) -> T {
 impl Checker {
     fn new(withdrawn: Oid) -> Option<Checker> {
         let name = BenchmarkName::of_table(withdrawn, "withdrawn")?;
-        let mut relations = vec![withdrawn, name.oid("queue")?];
+        let queue = name.oid("queue")?;
         let id_type = name.id_type();
-        // If the source was dropped, the statements fail, which hides the benchmark.
-        let source = name.oid(SOURCE);
-        relations.extend(source.into_iter().flat_map(rewrite::relations_of_view));
-        let subject = source.and_then(|source| columns::named(source, "subject"));
-        let subject_type = subject.map_or(id_type.oid(), |column| column.type_oid);
+        // Without its source, a benchmark publishes nothing until a create call reads everybody.
+        let source_id = name.source_id()?;
+        let mut relations = rewrite::relations_of_view(name.oid(SOURCE)?);
+        relations.extend([withdrawn, queue]);
 
         let current = fill_placeholder(CURRENT, "id", &id_type.name());
         let read = |wanted: &str| name.sql(&fill_placeholder(&current, "wanted", wanted));
-        // PostgreSQL hashes the array of `= ANY` only if the types are equal.
-        let any = format!("ANY ($1::{}[])", catalog::type_name(subject_type, -1));
-        let insert = |sql| {
-            let sql = name.sql(&hidden::fill_seen(&name, sql));
-            Statement::like(&sql, &[id_type.array(Some([]))]).unpinned()
-        };
+        let hide = name.sql(&hidden::fill_seen(&name, HIDE));
         Some(Checker {
             owner: lookup::owner(withdrawn)?,
             id_type,
-            subject_type,
+            source_id,
+            queue,
+            withdrawn,
             relations,
             read_one: Statement::new(read("$1"), &[id_type.oid()]).unpinned(),
-            read_many: read(&any),
-            queue: insert(QUEUE),
-            hide: insert(HIDE),
+            read_many: read(&format!("ANY ($1::{})", source_id.list_type())),
+            hide: Statement::like(&hide, &[id_type.array(Some([]))]).unpinned(),
             lookups: RefCell::default(),
             name,
         })
@@ -176,18 +185,28 @@ impl Checker {
         }
 
         // If the transaction has changed the type of the ids, its create call has read everybody.
-        people.retain(|person| person.id_type() == self.id_type && self.fits_subject(person));
+        people.retain(|person| self.source_id.fits(person));
         people.sort_unstable();
         people.dedup();
         people
     }
 
-    /// A `bigint` column can be tied to an `integer` subject, and contain larger numbers.
-    fn fits_subject(&self, person: &PersonId) -> bool {
-        match (person, self.subject_type) {
-            (PersonId::Integer(id), pg_sys::INT2OID) => i16::try_from(*id).is_ok(),
-            (PersonId::Integer(id), pg_sys::INT4OID) => i32::try_from(*id).is_ok(),
-            _ => true,
+    /// Makes the transactions that commit changes of the same person take turns. If each deleted one
+    /// of two consents at the same moment, each check would still see the other consent.
+    fn wait_for_other_commits(&self, people: &[PersonId]) {
+        if people.len() > MOST_LOCKED_PEOPLE {
+            return;
+        }
+
+        // Lock the tables first. A migration that holds one of them may need the same person.
+        for relation in &self.relations {
+            table_lock::lock_for_reading(*relation);
+        }
+        let hash = |person| FxBuildHasher.hash_one(person) as u32;
+        let in_lock_order: BTreeSet<u32> = people.iter().map(hash).collect();
+        for person in in_lock_order {
+            let turn = LockTarget::Row(self.withdrawn, person);
+            advisory_lock::acquire(turn, pg_sys::ExclusiveLock);
         }
     }
 
@@ -241,7 +260,7 @@ impl Checker {
             for part in people.chunks(IDS_PER_STATEMENT) {
                 in_scratch_memory(|| {
                     let wanted = self.id_type.array(Some(part));
-                    query::for_each(&self.read_many, &[wanted], &mut compare);
+                    query::for_each(Uncached(&self.read_many), &[wanted], &mut compare);
                 });
             }
         }
@@ -250,10 +269,10 @@ impl Checker {
         (people.iter().cloned()).partition(|_| is_described.next() == Some(true))
     }
 
-    fn insert(&self, statement: &Statement, people: &[PersonId]) {
+    fn hide(&self, people: &[PersonId]) {
         for part in people.chunks(IDS_PER_STATEMENT) {
             in_scratch_memory(|| {
-                query::execute(statement, &[self.id_type.array(Some(part))]);
+                query::execute(&self.hide, &[self.id_type.array(Some(part))]);
             });
         }
     }
