@@ -14,6 +14,7 @@ use crate::attachment::options;
 use crate::engines::benchmark::changes::{cooldown, queue};
 use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::{BenchmarkName, fill_placeholder};
+use crate::engines::benchmark::over_view::{PersonView, failure};
 use crate::engines::benchmark::publish::statements as sql;
 use crate::engines::benchmark::setup::definition;
 use crate::error::{self, brackets as errors};
@@ -152,5 +153,9 @@ pub fn keep_after_create(name: &BenchmarkName) {
 pub fn refresh(name: &BenchmarkName) {
     queue::flush();
     query::execute_ddl(&name.sql(DISCARD_REPORTS));
+    // The reports include the row with which an error in a view hides the benchmark.
+    if PersonView::of(name).is_some() {
+        query::execute_ddl(&name.sql(failure::READ_SOURCE));
+    }
     query::execute_ddl(&name.sql(sql::FINISH));
 }

@@ -6,13 +6,13 @@
 use super::edges::Edges;
 use super::statistics_query::{IS_FAR, STATISTICS, StatisticsQuery};
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
+use crate::engines::benchmark::over_view::failure;
 use crate::engines::benchmark::person_id::IdType;
 use crate::engines::benchmark::setup::anonymous;
 use crate::error::{self, brackets as errors};
 use crate::pg::context::with_settings;
 use crate::pg::query::{self, Record, Snapshot};
 use crate::pg::rows::array;
-use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use crate::pg::trees::projection;
 use crate::text::template::substitute;
 use pgrx::datum::Uuid;
@@ -129,6 +129,9 @@ impl<'a> SourceBrackets<'a> {
     /// Runs a query in which `<people>` stands for [`PEOPLE`]. A failure becomes a warning. The
     /// query must aggregate the people, so that it returns no row before it has read them all.
     pub fn for_each(&self, template: &str, read: impl FnMut(&Record)) {
+        if failure::is_hidden(self.name) {
+            return;
+        }
         if let Err(failure) = self.try_for_each(template, read) {
             failure.report(PgLogLevel::WARNING);
         }
@@ -152,11 +155,7 @@ impl<'a> SourceBrackets<'a> {
 
         let run = || query::for_each(&query.sql(template), &arguments, read);
         let quietly = || with_settings(&[(c"client_min_messages", "error")], run);
-        attempt(quietly).map_err(|failure| match sql_error_code(&failure) {
-            PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE
-            | PgSqlErrorCode::ERRCODE_T_R_DEADLOCK_DETECTED
-            | PgSqlErrorCode::ERRCODE_T_R_SERIALIZATION_FAILURE => failure.rethrow(),
-            _ => errors::failing_source(&name.view(), &name.sql("<source>")),
-        })
+        failure::attempt_to_read(quietly)
+            .map_err(|_| errors::failing_source(&name.view(), &name.sql("<source>")))
     }
 }
