@@ -124,16 +124,21 @@ impl<'a> Ties<'a> {
                     compares_ids: true, ..
                 } => {
                     for (known, other) in condition.equated() {
-                        if let Some(value) = known.column().and_then(|one| self.value_of(one))
-                            && let Some(other) = other.column()
-                            && restricted.contains(&other.relation)
-                        {
-                            self.add(other.relation, other.number, value);
+                        let known = match known {
+                            Term::Subquery(query) => Some(first_output(*query)),
+                            _ => known.column(),
+                        };
+                        if let (Some(known), Some(other)) = (known, other.column()) {
+                            self.spread_to_column(known, other, &restricted);
                         }
                     }
+                    self.spread_in_term(condition);
                 }
                 // NULL and false both remove the row here, so a NULL in the subquery is harmless.
-                Term::In { id, query } => self.spread_to_subquery(*id, *query),
+                Term::In { id, query } => {
+                    self.spread_to_subquery(*id, *query);
+                    self.spread_to_column(first_output(*query), *id, &restricted);
+                }
                 _ => self.spread_in_term(condition),
             }
         }
@@ -152,10 +157,7 @@ impl<'a> Ties<'a> {
     /// without a user would change the result for everybody.
     fn spread_in_term(&mut self, term: &Term) {
         if let Term::In { id, query } = term {
-            let found = RelationColumn {
-                relation: *query,
-                number: 1,
-            };
+            let found = first_output(*query);
             let is_tied = self.columns.contains_key(id) && !self.optional.contains(&id.relation);
             if (is_tied || self.is_never_null(*id)) && self.is_never_null(found) {
                 self.spread_to_subquery(*id, *query);
@@ -163,6 +165,20 @@ impl<'a> Ties<'a> {
         }
         for operand in term.operands() {
             self.spread_in_term(operand);
+        }
+    }
+
+    /// Ties `other`, which must equal `known`, if it belongs to one of the `restricted` relations.
+    fn spread_to_column(
+        &mut self,
+        known: RelationColumn,
+        other: RelationColumn,
+        restricted: &[RelationId],
+    ) {
+        if let Some(value) = self.value_of(known)
+            && restricted.contains(&other.relation)
+        {
+            self.add(other.relation, other.number, value);
         }
     }
 
@@ -287,6 +303,13 @@ impl<'a> Ties<'a> {
     }
 }
 
+fn first_output(query: RelationId) -> RelationColumn {
+    RelationColumn {
+        relation: query,
+        number: 1,
+    }
+}
+
 /// Returns the column of the query's own FROM clause that an output copies.
 fn copied_input(select: &Select, output: i16) -> Option<RelationColumn> {
     let output = select.outputs.get(usize::try_from(output - 1).ok()?)?;
@@ -297,9 +320,16 @@ fn copied_input(select: &Select, output: i16) -> Option<RelationColumn> {
 /// Checks that input rows with different values in `id` do not affect each other's output rows.
 /// GROUP BY needs no test, because it outputs only columns that are equal within a group.
 fn keeps_apart(select: &Select, id: RelationColumn) -> bool {
+    // `DISTINCT ON (answers.user_id)` also separates the values of `users.id` that equal it.
+    let mut equal_columns = vec![Some(id)];
+    for (own, other) in select.from.conditions.iter().flat_map(Term::equated) {
+        if own.column() == Some(id) && other.column().is_some() {
+            equal_columns.push(other.column());
+        }
+    }
     let has_id = |keys: &Vec<i16>| {
         keys.iter()
-            .any(|key| copied_input(select, *key) == Some(id))
+            .any(|key| equal_columns.contains(&copied_input(select, *key)))
     };
     select.limit == RowLimit::Unlimited
         && !select.has_grouping_sets

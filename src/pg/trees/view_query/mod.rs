@@ -132,7 +132,7 @@ pub enum Term {
         query: RelationId,
     },
     Exists(RelationId),
-    /// Any other subquery.
+    /// Any other subquery. As an operand of `Equal`, it is a scalar subquery.
     Subquery(RelationId),
     /// An aggregate or a window function over the rows of `query`. `count` notices a duplicated
     /// row, and `max` does not.

@@ -364,8 +364,10 @@ impl Reader {
         // SAFETY: see the top of the file.
         unsafe {
             let query = self.subquery(link.subselect.cast());
-            if link.subLinkType == pg_sys::SubLinkType::EXISTS_SUBLINK {
-                return Term::Exists(query);
+            match link.subLinkType {
+                pg_sys::SubLinkType::EXISTS_SUBLINK => return Term::Exists(query),
+                pg_sys::SubLinkType::EXPR_SUBLINK => return Term::Subquery(query),
+                _ => (),
             }
 
             let test = self.term(link.testexpr);
