@@ -77,7 +77,7 @@ build="SELECT count(*) FROM community_core.benchmark_table('stars', 'published.r
 row 'first build' 'a materialized view' 'k instructions' "$(count "$build" 1 simple 0)" \
     "$(count 'REFRESH MATERIALIZED VIEW CONCURRENTLY plain' 1 simple 1)"
 sql -c 'VACUUM ANALYZE published.stars_people, published.stars_blocks, published.stars_groups'
-write 'insert one rating' 'INSERT INTO @.ratings (user_id, stars) VALUES (:turn * 7, 3)'
+write 'insert one rating' "INSERT INTO @.ratings (user_id, stars) VALUES (1 + :turn * 7 % $people, 3)"
 write 'change one rating' 'UPDATE @.ratings SET stars = stars % 5 + 1 WHERE id = :turn * 13'
 growth 'insert a rating for everybody' n
 growth 'insert as many for one person' 7
