@@ -13,6 +13,8 @@ pub enum LockTarget {
     /// One row of this table, by the hash of its key, or a whole sequence. Sessions queue for this
     /// lock before they write it.
     Row(pg_sys::Oid, u32),
+    /// All people of the benchmark that has this table. A commit that locks single people shares it.
+    AllPeople(pg_sys::Oid),
     /// Lets one transaction at a time write the `pg_depend` row of an internal table, such as
     /// `<log>_seal`.
     Binding(pg_sys::Oid),
@@ -22,6 +24,7 @@ fn tag(of: LockTarget) -> pg_sys::LOCKTAG {
     let (kind, table, row) = match of {
         LockTarget::Orphans(table, keys) => (3, table, keys),
         LockTarget::Row(table, row) => (4, table, row),
+        LockTarget::AllPeople(table) => (11, table, 0),
         LockTarget::Binding(table) => (9, table, 0),
     };
     pg_sys::LOCKTAG {

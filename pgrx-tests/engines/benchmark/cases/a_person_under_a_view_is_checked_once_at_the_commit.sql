@@ -58,25 +58,15 @@ SELECT test.equal(published(), 35, 'a consent that two transactions end together
 INSERT INTO consents VALUES (7);
 CALL let_a_month_pass();
 
--- The same at one moment: a lock on the queue stops each commit after its check.
-INSERT INTO consents VALUES (7, false);
-SELECT min(ctid) AS one, max(ctid) AS another FROM consents WHERE profile_id = 7 AND NOT is_revoked \gset
+-- The same at one moment: a lock on the queue stops each commit after its check. The second time, one of the transactions
+-- also adds more people than it can lock one by one.
 RESET ROLE;
 SELECT test.dblink_connect('third', format('dbname=%s user=%s host=%s port=%s', current_database(), current_user, :'HOST', :'PORT'));
-BEGIN;
-LOCK figures_queue IN SHARE MODE;
-SELECT test.dblink_send_query('other', format('DELETE FROM consents WHERE ctid = %L', :'one')),
-       test.dblink_send_query('third', format('DELETE FROM consents WHERE ctid = %L', :'another'));
-DO $$ BEGIN
-    WHILE (SELECT count(*) FROM pg_locks l JOIN pg_database d ON d.oid = l.database WHERE NOT granted AND datname = current_database()) < 2
-          AND test.dblink_is_busy('other') + test.dblink_is_busy('third') = 2 LOOP END LOOP;
-END $$;
-COMMIT;
-SELECT FROM unnest('{other,third}'::text[]) AS session, test.dblink_get_result(session) AS r (result text);
 SET ROLE shop_owner;
-SELECT test.equal(published(), 35, 'a consent that two commits end at the same moment');
-INSERT INTO consents VALUES (7);
-CALL let_a_month_pass();
+\set newcomers 0
+\ir ../joint_withdrawal.sql
+\set newcomers 60
+\ir ../joint_withdrawal.sql
 
 -- One person's 2,000 inserts, and 2,000 for everybody, each read the orders about once.
 SELECT pg_stat_force_next_flush();

@@ -29,7 +29,7 @@ use std::rc::Rc;
 /// subquery with GROUP BY, but computes it for everybody under `subject = ANY ($1)`. More people
 /// share one query, because some views are computed whole under either condition.
 const MOST_SINGLE_READS: usize = 16;
-/// Limits the entries in PostgreSQL's shared table of locks.
+/// Limits the entries in PostgreSQL's shared table of locks. One lock on everybody replaces more.
 const MOST_LOCKED_PEOPLE: usize = 50;
 /// Limits the size of an array of ids.
 const IDS_PER_STATEMENT: usize = 250_000;
@@ -194,14 +194,17 @@ impl Checker {
     /// Makes the transactions that commit changes of the same person take turns. If each deleted one
     /// of two consents at the same moment, each check would still see the other consent.
     fn wait_for_other_commits(&self, people: &[PersonId]) {
-        if people.len() > MOST_LOCKED_PEOPLE {
-            return;
-        }
-
         // Lock the tables first. A migration that holds one of them may need the same person.
         for relation in &self.relations {
             table_lock::lock_for_reading(*relation);
         }
+
+        let everybody = LockTarget::AllPeople(self.withdrawn);
+        if people.len() > MOST_LOCKED_PEOPLE {
+            return advisory_lock::acquire(everybody, pg_sys::ExclusiveLock);
+        }
+        advisory_lock::acquire(everybody, pg_sys::ShareLock);
+
         let hash = |person| FxBuildHasher.hash_one(person) as u32;
         let in_lock_order: BTreeSet<u32> = people.iter().map(hash).collect();
         for person in in_lock_order {
