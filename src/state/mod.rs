@@ -45,7 +45,7 @@ pub fn as_owner_of<T>(table: &str, work: impl FnOnce() -> T) -> Option<T> {
     Some(as_owner(lookup::owner(table)?, work))
 }
 
-/// Creates the missing tables, and upgrades those of release 0.2.0. Must run within
+/// Creates the missing tables, and upgrades those of earlier releases. Must run within
 /// `as_state_owner`.
 pub fn create() {
     take_over();
@@ -61,6 +61,7 @@ pub fn create() {
             query::execute_ddl(definition);
         }
     }
+    compat::add_column_for_marks();
     create_progress();
 }
 

@@ -18,6 +18,8 @@ pub enum LockTarget {
     /// Lets one transaction at a time write the `pg_depend` row of an internal table, such as
     /// `<log>_seal`.
     Binding(pg_sys::Oid),
+    /// Lets one transaction at a time erase people from this audit log.
+    Erasure(pg_sys::Oid),
 }
 
 fn tag(of: LockTarget) -> pg_sys::LOCKTAG {
@@ -26,6 +28,7 @@ fn tag(of: LockTarget) -> pg_sys::LOCKTAG {
         LockTarget::Row(table, row) => (4, table, row),
         LockTarget::AllPeople(table) => (11, table, 0),
         LockTarget::Binding(table) => (9, table, 0),
+        LockTarget::Erasure(log) => (10, log, 0),
     };
     pg_sys::LOCKTAG {
         // SAFETY: reads a global of this backend.
