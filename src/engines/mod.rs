@@ -167,6 +167,16 @@ fn audit_tables(
 }
 
 #[pg_extern]
+fn drop_audit_log(log: Option<Regclass>) {
+    let _snapshot = Snapshot::PerQuery.enter();
+    audit::tables::detach::drop_log(required(log, "log").oid(), |log| {
+        person::erasure::request::with_search_settings(|| {
+            person::erasure::delayed::carry_out_in(log)
+        })
+    });
+}
+
+#[pg_extern]
 fn declare_people(
     table: Option<Regclass>,
 ) -> TableIterator<

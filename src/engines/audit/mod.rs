@@ -122,12 +122,6 @@ fn stop_audit_changes(target: Option<Regclass>) {
 }
 
 #[pg_extern]
-fn drop_audit_log(log: Option<Regclass>) {
-    let _snapshot = Snapshot::PerQuery.enter();
-    detach::drop_log(required(log, "log").oid());
-}
-
-#[pg_extern]
 fn seal_audit_shape(log: default!(Option<Regclass>, "NULL")) {
     let _snapshot = Snapshot::PerQuery.enter();
     for table in owned(log) {

@@ -84,7 +84,7 @@ pub fn export(person: Option<Uuid>) -> Vec<(String, String)> {
 /// `42`. Raises an error unless `declare_people` was called for the table.
 pub fn person_of(people: Oid, id: &str) -> Person {
     let table = Table::existing(people);
-    let Some(People { key }) = store::read(people) else {
+    let Some(People { key, .. }) = store::read(people) else {
         error::raise(errors::not_people(&table.name.to_string()))
     };
     let key = catalog::column(&catalog::open(people), &key);

@@ -10,10 +10,17 @@ use pgrx::pg_sys::{self, Oid};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
+/// The names of the options of a table of people.
+pub const IS_ACTOR: &str = "is_actor";
+pub const DELETED_IF: &str = "deleted_if";
+
 /// Stores a call of `declare_people`. `key` is the name of the table's primary key column.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct People {
     pub key: String,
+    /// The option `deleted_if`, as SQL over the row `t`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deleted_if: Option<String>,
 }
 
 /// The families of column types that can contain a person's id. For example, `smallint` and
@@ -94,12 +101,19 @@ pub enum Answer {
     /// The rows are exported, but a row's log entries are erased only once it is deleted.
     Shared,
     No,
+    /// The column is no key, and its former values are erased from the log with the row's person.
+    Personal,
 }
 
 impl Answer {
     pub fn named(name: &str) -> Answer {
-        let unknown =
-            |_| error::raise(errors::unknown_choice("answer", name, "own, shared and no"));
+        let unknown = |_| {
+            error::raise(errors::unknown_choice(
+                "answer",
+                name,
+                "personal, own, shared and no",
+            ))
+        };
         serde_json::from_value(name.into()).unwrap_or_else(unknown)
     }
 }

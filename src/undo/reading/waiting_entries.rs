@@ -1,9 +1,11 @@
 //! Finds the entries (rows of the audit log) that an undo treats as erased, because the erasure of
-//! their person is only waiting for the deadline of the log option `erase_after`.
+//! their person is only waiting for its deadline. That person was deleted under the log option
+//! `erase_after`, or marked as deleted under the option `deleted_if`.
 //!
 //! Suppose that all diaries are deleted by mistake, Wren then deletes her account, and a new member
 //! takes her name. Her diary is still in the log, but a revert must not give it to the new member.
-//! Her entries are usable only by an undo that restores her too, which cancels her erasure.
+//! Her entries are usable only by an undo that restores her too, which cancels her erasure. A
+//! marked person is restored when the undo's UPDATE removes her mark.
 
 use super::packed_row::PackedRow;
 use super::{entries, log_tables};

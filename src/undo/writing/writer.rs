@@ -10,7 +10,8 @@ use crate::attachment::feature::{ConsentRule, DerivedData};
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::trigger;
 use crate::engines;
-use crate::engines::audit::{Operation, TEXT_SETTINGS, waiting};
+use crate::engines::audit::{Operation, TEXT_SETTINGS};
+use crate::engines::person::erasure::marks;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::context::with_settings;
@@ -260,7 +261,7 @@ impl UndoWriter {
             if guards::has_people(&self.attachments, targets[table].table.oid) {
                 let restored = own.iter().filter(|one| one.operation == Operation::Insert);
                 let ids = restored.map(|one| targets[table].key_text(one.row()));
-                waiting::cancel(&targets[table].relatives, ids.collect());
+                marks::cancel_for_restored(&targets[table].relatives, ids.collect());
             }
         }
         order

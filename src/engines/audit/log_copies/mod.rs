@@ -10,8 +10,9 @@
 //! traces rows to their previous primary keys. [`deleted_keys`] scans a log for deleted rows, and
 //! [`stopped`] finds the logs of a table that is no longer audited. [`repetition`] stores the
 //! erasures that a transaction must repeat at its commit. [`erase`] implements
-//! `erase_audit_record`.
+//! `erase_audit_record`, and [`actors`] erases the user who made the changes.
 
+pub mod actors;
 pub mod deleted_keys;
 pub mod earlier;
 pub mod entries;

@@ -42,8 +42,9 @@ pub fn stop_recording(table: Oid) {
 }
 
 /// Turns a log back into an ordinary table, or raises an error if audited tables still write to it.
-/// Drops the side tables only if they and the log are empty.
-pub fn drop_log(table: Oid) {
+/// Drops the side tables only if they and the log are empty. `erase_waiting_people` gets the log
+/// while its entries can still be erased.
+pub fn drop_log(table: Oid, erase_waiting_people: fn(Oid)) {
     catalog::require_own_table(table);
     SetupLocks::default()
         .block_everybody([table])
@@ -71,6 +72,8 @@ pub fn drop_log(table: Oid) {
     }
 
     log.attach_side_tables();
+    erase_waiting_people(table);
+
     let sides: Vec<_> = log
         .spec
         .side_tables

@@ -208,12 +208,16 @@ impl<'a> Attribution<'a> {
     fn is_found(&self, link_index: usize, value: &LinkValue) -> bool {
         self.values[link_index].contains(value)
             || self.discovery.found[link_index].spellings.contains(value)
+            || self
+                .discovery
+                .was_own_id(&self.discovery.links[link_index], value, NOW)
+                .is_some()
     }
 
     /// Returns who a link's value led to at `moment`. For an item's `order_id`, that is whoever was
     /// in the order's `user_id` at that time, provided that the search found the order to be the
     /// person's. Any other order gives `Other`.
-    fn owner_at(&self, link_index: usize, value: LinkValue, moment: i64) -> RowOwner {
+    pub fn owner_at(&self, link_index: usize, value: LinkValue, moment: i64) -> RowOwner {
         let mut owner = RowOwner::Nobody;
         let mut seen = HashSet::new();
         let mut open = vec![(link_index, value)];
@@ -227,7 +231,9 @@ impl<'a> Attribution<'a> {
             let link = &self.discovery.links[link_index];
             let state = match self.is_found(link_index, &value) {
                 false => Some(ParentState::Known(self.owner_of_unmatched(link, &value))),
-                true if self.meant_another_row(link, &value, moment) => {
+                true if self.discovery.was_own_id(link, &value, moment) == Some(false)
+                    || self.meant_another_row(link, &value, moment) =>
+                {
                     Some(ParentState::Known(RowOwner::Other))
                 }
                 true if link.is_owned() => self
@@ -346,6 +352,9 @@ impl<'a> Attribution<'a> {
                     return Some(ParentState::Known(RowOwner::Other));
                 }
                 true => leading.push(then.map(|value| (link_index, value)).collect::<Vec<_>>()),
+                // Another user's row is never the person's, even if that user was deleted. The
+                // user may have taken the person's former name, and can still be restored.
+                false if link.column == *self.people => others.extend(then.map(|_| true)),
                 false => others.extend(then.map(|value| self.references_other(link_index, &value))),
             }
         }

@@ -4,7 +4,8 @@
 //! exist, such as the ids of the orders that `items` reference. The erasure runs just before the
 //! commit, when every cascade has written its log entries. It finds rows in the log, so it also
 //! covers those that were deleted earlier, as by an ORM that deletes the children first. If a
-//! log has the option `erase_after`, the commit only stores the person for `maintain()`.
+//! log has the option `erase_after`, the commit only stores the person for `maintain()`. So it
+//! does for a person who was *marked* by an UPDATE that made the option `deleted_if` true.
 //!
 //! A *link* is a column of the personal data map that references a person, directly
 //! (`orders.user_id`) or through parent rows (`items.order_id`).
@@ -12,10 +13,11 @@
 use super::discovery::{Discovery, Reason};
 use super::found::FoundKeys;
 use super::job::{self, Job};
+use super::marks;
 use super::pending::{self, PendingKind};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
-use crate::engines::audit::log_copies::waiting;
+use crate::engines::audit::log_copies::waiting::{self, WaitCause};
 use crate::engines::person::map::case::ErasureScope;
 use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::link::Link;
@@ -39,8 +41,17 @@ pub struct DeletedFrom {
     pub people: Option<Oid>,
 }
 
+#[derive(Clone, Copy, PartialEq)]
+pub enum Removal {
+    Deletion,
+    /// The deleted row met the option `deleted_if`.
+    DeletionOfMarked,
+    Mark,
+}
+
 struct Deleted {
     subtransaction: TransactionId,
+    removal: Removal,
     /// The erasure runs right after the DELETE instead of at the commit. Retention policies and
     /// scheduled account deletions need this in a security-restricted context, which cannot defer
     /// work.
@@ -67,9 +78,9 @@ backend_state! {
     static QUEUE: RefCell<DeletedPeople> = RefCell::default();
 }
 
-/// Queues the erasure of a person whose row was just deleted. `old` returns a column of that row by
-/// name, as text.
-pub fn queue_erasure(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) {
+/// Queues the erasure of a person whose row was just deleted or marked. `old` returns a column of
+/// that row by name, as text.
+pub fn queue_erasure(source: DeletedFrom, removal: Removal, old: impl Fn(&str) -> Option<String>) {
     let subtransaction = transaction::current_subtransaction();
     if QUEUE.with_borrow(|queue| queue.transaction != transaction::id()) {
         QUEUE.set(DeletedPeople {
@@ -86,11 +97,50 @@ pub fn queue_erasure(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) 
         return;
     }
 
+    // A marked person's rows are looked up at the deadline, because they may have new owners then.
+    let values = match removal {
+        Removal::Mark => FoundKeys::default(),
+        Removal::Deletion | Removal::DeletionOfMarked => parent_keys(&links, &source, &id, old),
+    };
+    let deleted = Deleted {
+        subtransaction,
+        removal,
+        is_early: deferred::is_finishing(Stage::Erasure),
+        source,
+        id,
+        values,
+    };
+    QUEUE.with_borrow_mut(|queue| queue.deleted.push(deleted));
+    deferred::at_commit(Stage::Erasure, erase_queued);
+}
+
+/// Queues a mark again under the person's new primary key, if this transaction has set the mark.
+pub fn change_id_of_mark(source: &DeletedFrom, old_id: &str, new_id: &str) {
+    let is_queued = QUEUE.with_borrow(|queue| {
+        let is_mark = |one: &Deleted| one.removal == Removal::Mark && one.id == old_id;
+        queue.transaction == transaction::id()
+            && queue
+                .deleted
+                .iter()
+                .any(|one| is_mark(one) && one.source == *source)
+    });
+    if is_queued {
+        queue_erasure(source.clone(), Removal::Mark, |_| Some(new_id.to_owned()));
+    }
+}
+
+/// Returns the keys of a deleted person's rows that child tables reference.
+fn parent_keys(
+    links: &[Link],
+    source: &DeletedFrom,
+    id: &str,
+    old: impl Fn(&str) -> Option<String>,
+) -> FoundKeys {
     let person = Person {
-        ids: vec![id.clone()],
+        ids: vec![id.to_owned()],
         ..Person::default()
     };
-    let mut values = search::start(&links, &person);
+    let mut values = search::start(links, &person);
     let read = |visit: &Visit| {
         // With ON DELETE SET NULL the row survives, as does a shared row without a foreign key, and
         // this link erases only deleted rows. Do not collect the row's key, or the entries of its
@@ -124,13 +174,13 @@ pub fn queue_erasure(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) 
     };
     let mut discovery = None;
     if source.people.is_none() {
-        let in_logs = Discovery::new(&links, Reason::Deletion, logs_of_parent);
+        let in_logs = Discovery::new(links, Reason::Deletion, logs_of_parent);
         if !in_logs.tables.is_empty() {
             discovery = Some(in_logs);
         }
     }
 
-    search::descend_by_level(&links, &mut values, |visits| {
+    search::descend_by_level(links, &mut values, |visits| {
         let mut found: Vec<_> = visits.iter().map(read).collect();
         if let Some(discovery) = &mut discovery {
             for (found, logged) in found.iter_mut().zip(discovery.read_logs(visits)) {
@@ -142,16 +192,7 @@ pub fn queue_erasure(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) 
         found
     });
 
-    let values = FoundKeys::of(&links, values);
-    let deleted = Deleted {
-        subtransaction,
-        is_early: deferred::is_finishing(Stage::Erasure),
-        source,
-        id,
-        values,
-    };
-    QUEUE.with_borrow_mut(|queue| queue.deleted.push(deleted));
-    deferred::at_commit(Stage::Erasure, erase_queued);
+    FoundKeys::of(links, values)
 }
 
 /// Clears the cached links, because DDL or a declaration may have changed the map.
@@ -196,6 +237,9 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
         return errors::people_gone().report(pgrx::PgLogLevel::WARNING);
     };
 
+    let marks = deleted.extract_if(.., |one| one.removal == Removal::Mark);
+    let marked: Vec<_> = marks.map(|one| one.id).collect();
+
     // Skip the people whose id exists again. For example, an UPDATE that moves a row to another
     // partition fires the DELETE trigger too.
     let present = search::existing_ids(&people, deleted.iter().map(|one| one.id.clone()).collect());
@@ -204,8 +248,16 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
     let links = job::links(source.people);
     let mut job = Job::new(&links, people, Reason::Deletion);
 
+    let table = source.key.table;
+    if !marked.is_empty() {
+        marks::start_waiting(table, marked, job.delay());
+    }
+    keep_deadlines_of_marks(table, &mut deleted);
+    if deleted.is_empty() {
+        return;
+    }
+
     if let Some(delay) = delay_of(source, &job) {
-        let table = source.key.table;
         let mut ids = Vec::new();
         for one in deleted.extract_if(.., |one| may_wait(one)) {
             pending::write(table, &one.id, one.values, PendingKind::Waiting);
@@ -245,6 +297,37 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
     pending::add(source.key.table, person.ids, added);
 }
 
+/// Removes from `deleted` the people who were already waiting because of their mark, and stores
+/// their deletion with the deadline of that mark.
+fn keep_deadlines_of_marks(people: Oid, deleted: &mut Vec<Deleted>) {
+    let ids = deleted.iter().map(|one| one.id.clone()).collect();
+    let mut last_causes = HashMap::new();
+    for wait in waiting::of_table(people, Some(ids)) {
+        last_causes.insert(wait.id, wait.cause);
+    }
+    let has_waiting_mark = |one: &Deleted| last_causes.get(&one.id) == Some(&WaitCause::Mark);
+
+    // The row can have lost its mark unnoticed, as when the option was reset.
+    let unmarked = deleted
+        .iter()
+        .filter(|one| has_waiting_mark(one) && one.removal == Removal::Deletion);
+    waiting::cancel_last(
+        &[people],
+        unmarked.map(|one| one.id.clone()).collect(),
+        WaitCause::Mark,
+    );
+
+    let keeps_deadline = |one: &mut Deleted| {
+        has_waiting_mark(one) && one.removal == Removal::DeletionOfMarked && !one.is_early
+    };
+    let mut ids = Vec::new();
+    for one in deleted.extract_if(.., keeps_deadline) {
+        pending::write(people, &one.id, one.values, PendingKind::Waiting);
+        ids.push(one.id);
+    }
+    waiting::add_with_last_deadline(people, ids);
+}
+
 /// Returns the time in microseconds by which the option `erase_after` delays the erasure. That of
 /// an account in `auth.users` is never delayed, because its other triggers erase at once.
 fn delay_of(source: &DeletedFrom, job: &Job) -> Option<i64> {
@@ -260,7 +343,7 @@ fn may_wait(deleted: &Deleted) -> bool {
     let stored = pending::read(Some((deleted.source.key.table, &deleted.id)));
     let is_requested = stored.iter().any(|erasure| {
         let is_recent = erasure.erased_at.into_inner() == transaction::start();
-        erasure.row_stays || is_recent && erasure.since.is_finite()
+        (erasure.row_stays || is_recent) && erasure.since.is_finite()
     });
     !deleted.is_early && !is_requested
 }

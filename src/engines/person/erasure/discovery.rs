@@ -8,10 +8,11 @@
 //! A *history* is the sequence of one row's entries under one primary key value. A value that was
 //! deleted and inserted again has several.
 
+use super::former_ids::IdPeriods;
 use super::logged_rows::{self, LoggedRows};
 use super::row_history::{RowHistory, RowStatus};
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::engines::audit::log_copies::logged_table::{LoggedTable, NOW};
 use crate::engines::audit::log_copies::row_key;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
 use crate::engines::person::map::case::ErasureScope;
@@ -19,6 +20,7 @@ use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{
     self, LinkValue, Person, Referenced, ValuesByLink, Visit,
 };
+use crate::engines::person::spec::Holds;
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
@@ -26,7 +28,7 @@ use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use pgrx::PgSqlErrorCode;
 use pgrx::datum::TimestampWithTimeZone;
 use pgrx::pg_sys::Oid;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// What started the search. It determines which entries are read, and whether errors are raised.
 #[derive(Clone, Copy, PartialEq)]
@@ -109,6 +111,13 @@ pub struct Discovery<'a> {
     /// mistake that the log option `erase_after` leaves time to revert.
     pub spares_shared_since: i64,
     pub has_spared_rows: bool,
+    /// Parallel to `links`: the rows that an earlier erasure has stored as
+    /// [`super::found::KeyOrigin::Surviving`].
+    pub surviving: Vec<HashMap<String, i64>>,
+    /// When the people had their present and former ids. [`Discovery::descend`] fills it.
+    pub ids: IdPeriods,
+    /// Entries after this time, in microseconds, are retained, because a new person has the id.
+    pub until: i64,
 }
 
 impl<'a> Discovery<'a> {
@@ -137,6 +146,33 @@ impl<'a> Discovery<'a> {
             found: vec![LinkRows::default(); links.len()],
             spares_shared_since: i64::MAX,
             has_spared_rows: false,
+            surviving: vec![HashMap::new(); links.len()],
+            ids: IdPeriods::default(),
+            until: NOW,
+        }
+    }
+
+    /// Returns each log to search, with one of its tables. They are ordered by the log's name.
+    pub fn logs(&self) -> Vec<(&Table, &LoggedTable)> {
+        let mut logs = BTreeMap::new();
+        let mut seen = Vec::new();
+        for (_, _, rows) in self.logged_links() {
+            for logged in &rows.logs {
+                if !seen.contains(&logged.layout.log.table) {
+                    seen.push(logged.layout.log.table);
+                    logs.insert(logged.log().name.to_string(), (&rows.table, logged));
+                }
+            }
+        }
+        logs.into_values().collect()
+    }
+
+    /// Checks whether a link's value was the id of one of the people at `moment`. Returns `None`
+    /// unless it is an id that an UPDATE has changed.
+    pub fn was_own_id(&self, link: &Link, value: &LinkValue, moment: i64) -> Option<bool> {
+        match &value[..] {
+            [id] if link.parent.is_none() => self.ids.was_own_at(id, moment),
+            _ => None,
         }
     }
 
@@ -161,7 +197,45 @@ impl<'a> Discovery<'a> {
     /// Searches the logs level by level. Adds the keys of the parent rows that it finds, such as
     /// order 7, to the `values` of their child links.
     pub fn descend(&mut self, values: &mut ValuesByLink) {
+        self.ids = self.read_id_periods(values).unwrap_or_default();
+        let former_ids: Vec<_> = self
+            .ids
+            .former_ids
+            .iter()
+            .map(|id| vec![id.clone()])
+            .collect();
+        let holds_ids = |link: &Link| link.entry.holds == Holds::Person;
+        for (link, values) in self.links.iter().zip(&mut *values) {
+            if holds_ids(link) {
+                values.extend(former_ids.iter().cloned());
+            }
+        }
+
         search::descend_by_level(self.links, values, |visits| self.read_logs(visits));
+
+        // The caller may search the tables for `values`, where a former id can be a newcomer's.
+        for (link, values) in self.links.iter().zip(values) {
+            if holds_ids(link) {
+                for id in &former_ids {
+                    values.remove(id);
+                }
+            }
+        }
+    }
+
+    /// Returns `None` if the table of people has no log. A repeated erasure skips this too: it does
+    /// not know whether a row that has one of the ids by now is the person's.
+    fn read_id_periods(&self, values: &ValuesByLink) -> Option<IdPeriods> {
+        if self.reason.since().is_some() {
+            return None;
+        }
+        let mut links = self.logged_links();
+        let (link_index, link, rows) = links.find(|(_, link, _)| link.is_key_of_people())?;
+        let ids: Vec<_> = values[link_index].iter().flatten().cloned().collect();
+        Some(
+            self.reason
+                .guard(&link.table, || IdPeriods::read(rows, &ids, self.until)),
+        )
     }
 
     /// Searches the logs for one level of links, and adds the matching rows to `self.found`.
@@ -206,26 +280,43 @@ impl<'a> Discovery<'a> {
         };
         let counts_live = matches!(self.reason, Reason::Request | Reason::Verification);
         let live = if link.ended.is_none() && (scope != ErasureScope::Deleted || counts_live) {
-            live_keys(link, &visit.values, rows)
+            let mut values = visit.values.clone();
+            values.retain(|value| self.was_own_id(link, value, NOW) != Some(false));
+            live_keys(link, &values, rows)
         } else {
             BTreeSet::new()
         };
         keys.extend(live.iter().cloned());
+
+        let surviving = &self.surviving[visit.link_index];
+        if !surviving.is_empty() {
+            let wanted = EntrySearch {
+                logs: &rows.logs,
+                column: None,
+                values: surviving.keys().cloned().collect(),
+            };
+            keys.extend(log_search::keys(&[wanted], self.reason.since()).remove(0));
+        }
         rows.read(&keys);
 
         let indexes = rows.column_indexes(&link.columns());
         let wanted: BTreeSet<_> = visit.values.iter().cloned().collect();
-        let found = &mut self.found[visit.link_index];
+        let mut spellings = BTreeSet::new();
         let mut referenced = vec![Vec::new(); visit.children.len()];
         let mut to_erase = Vec::new();
         let continued = rows.continued(&keys);
 
         for key in &keys {
             for (history_index, history) in rows.histories(key).iter().enumerate() {
-                let last = history.values(&indexes).next_back().map(|(value, _)| value);
+                let last = history.values(&indexes).next_back();
                 let is_last = || {
-                    last.as_ref()
-                        .is_some_and(|last| is_wanted(link, &wanted, last, history))
+                    let is_own = |(value, moment): &(LinkValue, i64)| {
+                        is_wanted(link, &wanted, value, history)
+                            && self.was_own_id(link, value, *moment) != Some(false)
+                    };
+                    let has_survived = |since: &i64| history.lost_last_value(&indexes, *since);
+                    last.as_ref().is_some_and(is_own)
+                        || surviving.get(key).is_some_and(has_survived)
                 };
                 let should_erase = match (scope, history.status) {
                     (ErasureScope::Nothing, _) => false,
@@ -255,7 +346,10 @@ impl<'a> Discovery<'a> {
                     self.has_spared_rows = true;
                 } else if should_erase {
                     to_erase.push((key.clone(), history_index));
-                    found.spellings.extend(last);
+                    spellings.extend(
+                        last.map(|(value, _)| value)
+                            .filter(|_| !surviving.contains_key(key)),
+                    );
                 }
             }
         }
@@ -267,7 +361,13 @@ impl<'a> Discovery<'a> {
                 continue;
             }
             for (child, values) in visit.children.iter().zip(&mut referenced) {
-                values.extend(values_for(&self.links[*child], rows, history, &indexes));
+                values.extend(values_for(
+                    &self.links[*child],
+                    rows,
+                    history,
+                    &indexes,
+                    &wanted,
+                ));
             }
             // If an UPDATE changed the row's primary key while the row was already the person's,
             // also erase its history under the previous key.
@@ -280,6 +380,8 @@ impl<'a> Discovery<'a> {
             }
         }
 
+        let found = &mut self.found[visit.link_index];
+        found.spellings.extend(spellings);
         found.to_erase.extend(seen);
         found.keys.extend(keys);
         found.live.extend(live);
@@ -339,17 +441,33 @@ fn is_wanted(
 }
 
 /// Returns the values to search the link `child` for, given one of the person's rows: for
-/// `items.order_id`, the order's last `id`. `own` has the indexes of the row's own link, `user_id`.
+/// `items.order_id`, the order's `id`. `own` has the indexes of the row's own link, `user_id`, and
+/// `wanted` the values in it that lead to the person.
 fn values_for(
     child: &Link,
     rows: &LoggedRows,
     history: &RowHistory,
     own: &[usize],
+    wanted: &BTreeSet<LinkValue>,
 ) -> Vec<LinkValue> {
     let indexes = rows.column_indexes(&logged_rows::referenced(child));
     let last = |indexes| history.values(indexes).next_back().map(|(value, _)| value);
     if !child.is_owned() {
-        return Vec::from_iter(last(&indexes));
+        // Include the former values from the person's time, such as a user's name before a rename.
+        // Values from before a migration replaced the primary key may be those of another column.
+        let mut values = BTreeSet::from_iter(last(&indexes));
+        for version in &history.versions {
+            if child.ended.is_none() && !rows.has_new_key_since(version.moment) {
+                let sides = version
+                    .values(own)
+                    .into_iter()
+                    .zip(version.values(&indexes));
+                let own_sides = sides
+                    .filter(|(holder, _)| holder.as_ref().is_some_and(|one| wanted.contains(one)));
+                values.extend(own_sides.filter_map(|(_, value)| value));
+            }
+        }
+        return values.into_iter().collect();
     }
 
     // With `holds => 'owned'` on `orders.address_id`, the order may have had several addresses.

@@ -25,6 +25,10 @@ pub enum KeyOrigin {
     /// The primary keys of rows whose log entries were erased only in part, for example because
     /// some belong to a previous owner. `verify_erasure` reports the remaining entries.
     PartlyKept,
+    /// The live rows that still belonged to the person through this column, and whose entries with
+    /// former personal values were erased. Those may have been the only entries that showed the
+    /// owner. Each value is the row's primary key, and the time at which it became the person's.
+    Surviving(String),
 }
 
 /// The key values of a person's rows, by table and kind of key, such as `(orders, PrimaryKey([0]))`
@@ -61,6 +65,23 @@ impl FoundKeys {
             .flatten()
             .cloned()
             .collect()
+    }
+
+    /// Returns the `Surviving` rows of a link by their primary keys.
+    pub fn surviving(&self, link: &Link) -> HashMap<String, i64> {
+        let origin = (
+            link.table.oid,
+            KeyOrigin::Surviving(link.column.name.clone()),
+        );
+        let mut rows = HashMap::new();
+        for value in self.0.get(&origin).into_iter().flatten() {
+            if let [key, since] = &value[..]
+                && let Ok(since) = since.parse()
+            {
+                rows.insert(key.clone(), since);
+            }
+        }
+        rows
     }
 
     pub fn with(mut self, other: &FoundKeys) -> FoundKeys {

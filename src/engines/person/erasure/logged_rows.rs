@@ -8,6 +8,7 @@
 //! For each entry, a history keeps the values of the *links*, which are the columns that lead to a
 //! person, such as `orders.user_id`, and of the columns that child tables reference.
 
+use super::fingerprints::ComparedColumns;
 use super::row_history::{HistoryVersion, RowHistory, RowStatus};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::entries::{self, BYTES_PER_ENTRY, KeyColumn, LoggedValue};
@@ -16,7 +17,7 @@ use crate::engines::audit::log_copies::{LogEntry, earlier};
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::LinkValue;
 use crate::pg::limited::MemoryGrowth;
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::rc::Rc;
 
@@ -31,6 +32,10 @@ pub struct LoggedRows {
     /// `id` if `items.order_id` references it.
     columns: Vec<KeyColumn>,
     needs_last_values: bool,
+    /// Makes the histories keep fingerprints of the values that can be personal. It must be set
+    /// before the first history is read.
+    pub keeps_fingerprints: bool,
+    compared: OnceCell<ComparedColumns>,
     histories: RefCell<HashMap<String, Rc<[RowHistory]>>>,
     growth: RefCell<MemoryGrowth>,
 }
@@ -84,6 +89,8 @@ impl LoggedRows {
             columns,
             needs_last_values: own()
                 .any(|link| link.entry.condition.is_some() || link.columns().len() > 1),
+            keeps_fingerprints: false,
+            compared: OnceCell::new(),
             histories: RefCell::default(),
             growth: RefCell::default(),
         }
@@ -100,6 +107,11 @@ impl LoggedRows {
                     .position(|known| known.column == *column)
             })
             .collect()
+    }
+
+    pub fn compared(&self) -> &ComparedColumns {
+        self.compared
+            .get_or_init(|| ComparedColumns::of(&self.table))
     }
 
     /// Returns the time until which the link's column referenced another table, such as `users`
@@ -145,17 +157,34 @@ impl LoggedRows {
 
     /// Follows the row through all UPDATEs of its key, and applies `test` to its final history.
     pub fn ends_with(&self, history: &RowHistory, test: fn(&RowHistory) -> bool) -> bool {
-        let mut result = test(history);
+        match self.last_successor(history) {
+            Some((key, index)) => test(&self.histories(&key)[index]),
+            None => test(history),
+        }
+    }
+
+    /// Returns the key that the row of a history has now, or `None` if it was deleted.
+    pub fn live_key(&self, key: &String, history_index: usize) -> Option<String> {
+        let history = &self.histories(key)[history_index];
+        let (key, index) = self
+            .last_successor(history)
+            .unwrap_or((key.clone(), history_index));
+        (self.histories(&key)[index].status == RowStatus::Live).then_some(key)
+    }
+
+    /// If the row's key was changed, returns its last key and the index of its history there.
+    fn last_successor(&self, history: &RowHistory) -> Option<(String, usize)> {
+        let mut last = None;
         let mut next = history.departure();
         while let Some((key, entry)) = next.take() {
-            for later in self.histories(&key).iter() {
+            for (index, later) in self.histories(&key).iter().enumerate() {
                 if later.former_key.is_some() && later.versions[0].entry.as_ref() == Some(&entry) {
-                    result = test(later);
+                    last = Some((key.clone(), index));
                     next = later.departure();
                 }
             }
         }
-        result
+        last
     }
 
     /// Maps each value that `columns` have ever had in the rows with these `keys` to the keys of
@@ -422,6 +451,8 @@ impl LoggedRows {
                     .iter()
                     .map(|column| entry.values(logged, column))
                     .collect(),
+                fingerprints: (self.keeps_fingerprints && entry.has_values())
+                    .then(|| self.compared().fingerprints(log, logged, &entry).into()),
                 entry: Some((log, entry.id)),
             });
 
@@ -449,6 +480,7 @@ impl LoggedRows {
                 moment: NOW,
                 is_erased: false,
                 columns,
+                fingerprints: None,
             });
             history.status = RowStatus::Live;
         }

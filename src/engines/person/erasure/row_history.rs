@@ -4,6 +4,7 @@
 //! A version keeps only the columns that an erasure follows, such as `user_id` and `id` of an
 //! order. Arguments named `indexes` select among these columns. Times are in microseconds.
 
+use super::fingerprints::EntryFingerprints;
 use crate::engines::audit::log_copies::entries::{KeyColumn, LastValues, LoggedValue};
 use crate::engines::audit::log_copies::logged_table::NOW;
 use crate::engines::person::map::search::LinkValue;
@@ -21,6 +22,8 @@ pub struct HistoryVersion {
     pub is_erased: bool,
     /// The old and the new value of each column, in the order of `LoggedRows::columns`.
     pub(super) columns: Vec<[LoggedValue; 2]>,
+    /// Set for an entry with values, if the erasure looks for personal columns in its table.
+    pub(super) fingerprints: Option<Box<EntryFingerprints>>,
 }
 
 impl HistoryVersion {
@@ -132,6 +135,15 @@ impl RowHistory {
         earlier.into_iter().chain(value(next, 0)).collect()
     }
 
+    /// Checks whether the row existed at `since`, an entry was erased afterwards, and the selected
+    /// columns have been NULL from that entry on. The log then no longer shows their last value.
+    pub fn lost_last_value(&self, indexes: &[usize], since: i64) -> bool {
+        let is_null = |version: &HistoryVersion| version.values(indexes) == [None, None];
+        let last = (self.versions.iter()).rfind(|version| version.is_erased || !is_null(version));
+        self.versions[0].moment <= since
+            && last.is_some_and(|last| last.is_erased && last.moment >= since)
+    }
+
     /// Fills in the values that entries lack, as when an UPDATE logged only the changed columns.
     /// Each is copied from the nearest earlier version that has it, or else from the nearest later
     /// one.
@@ -172,4 +184,14 @@ pub fn history_at(histories: &[RowHistory], moment: i64) -> Option<&RowHistory> 
         .iter()
         .rfind(|history| history.versions[0].moment <= moment);
     begun.or(histories.first())
+}
+
+/// Returns the time until which a key meant the row of `histories[index]`, which is until the next
+/// row got it. If the log does not show when that was, returns the time of the row's last entry.
+pub fn end_of_key(histories: &[RowHistory], index: usize) -> i64 {
+    match histories.get(index + 1) {
+        None => NOW,
+        Some(next) if next.has_logged_start => next.versions[0].moment.saturating_sub(1),
+        Some(_) => histories[index].end(),
+    }
 }

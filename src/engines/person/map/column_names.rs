@@ -72,6 +72,69 @@ pub fn is_named_like_an_id(column: &str) -> bool {
     only_acts(column) || ID_WORDS.split_whitespace().any(|word| word == last)
 }
 
+/// Checks whether even a text column of this name is a key, as `editor_id` and `updated_by` are.
+pub fn is_named_like_a_key(column: &str) -> bool {
+    let last = words(column).pop().unwrap_or_default();
+    ["id", "ids", "uid", "uuid", "guid"].contains(&last.as_str()) || names_a_doer(column)
+}
+
+/// The last words of column names that suggest a copy from a person's row, as in
+/// `last_poster_email`.
+const COPIED: &str = "name username nickname fullname firstname lastname surname displayname slug login handle email phone avatar";
+
+/// Checks whether `column` is named like a value of the person whom the column `key` references, as
+/// `last_poster_name` is for `last_poster_id`.
+pub fn is_named_like_copy(column: &str, key: &str) -> bool {
+    let is_copied = |word: &str| COPIED.split(' ').any(|copied| copied == word);
+    let name = words(column);
+    let mut stem = words(key);
+    stem.pop_if(|last| ["id", "uid", "uuid"].contains(&last.as_str()));
+    let Some((noun, role)) = stem.split_last() else {
+        return false;
+    };
+
+    // For the key `last_post_user_id`, `role` is `last_post` and `noun` is `user`. Examine the
+    // words of the column's name that follow `last_post`.
+    match name.strip_prefix(role) {
+        // `last_post_user_display_name` is a copy for the key `last_post_user_id`: it repeats
+        // `user`, and ends in a word of `COPIED`.
+        Some([first, .., last]) if first == noun => is_copied(last),
+        // For the key `last_post_user_id`, `last_post_email` is a copy, but `last_post_name` and
+        // `last_post_slug` describe the post.
+        Some([word]) if !role.is_empty() && noun.starts_with("user") && is_copied(word) => {
+            word != "name" && word != "slug"
+        }
+        // Ignore word boundaries, so that `last_post_useremail` and `lastpostusername` count as
+        // copies for the key `last_post_user_id`.
+        _ => name
+            .concat()
+            .strip_prefix(&stem.concat())
+            .is_some_and(is_copied),
+    }
+}
+
+/// The endings, without underscores, of names for personal values that may be stored as numbers.
+const PERSONAL_NUMBERS: &str = "ip ipaddr ipaddress remoteaddr phone phonenumber telephone";
+
+/// The endings for other personal values. A number such as `sent_emails` is none of them.
+const PERSONAL_TEXTS: &str = "ips ipv ipaddresses email emails emailaddress emailaddresses phones phonenumbers \
+                              useragent fingerprint";
+
+/// Checks for a name such as `last_sign_in_ip` or `userAgent`, but not `zip` or `email_subject`.
+pub fn is_named_personal(column: &str) -> bool {
+    is_named_personal_number(column) || ends_in_one_of(column, PERSONAL_TEXTS)
+}
+
+pub fn is_named_personal_number(column: &str) -> bool {
+    ends_in_one_of(column, PERSONAL_NUMBERS)
+}
+
+fn ends_in_one_of(column: &str, endings: &str) -> bool {
+    let words = words(column);
+    let is_listed = |ending: String| endings.split_whitespace().any(|one| one == ending);
+    (0..words.len()).any(|start| is_listed(words[start..].concat()))
+}
+
 /// Checks whether `other` says to which table the column refers, as `owner_type` does for
 /// `owner_id`.
 pub fn is_type_of(other: &str, column: &str) -> bool {

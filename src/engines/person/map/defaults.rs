@@ -49,7 +49,7 @@ pub fn all_people() -> Vec<Option<Oid>> {
 
 /// Returns the key column of a declared table of people.
 pub fn key_of(people: Oid) -> Option<ColumnRef> {
-    store::read(people).map(|People { key }| ColumnRef::new(people, &key))
+    store::read(people).map(|People { key, .. }| ColumnRef::new(people, &key))
 }
 
 /// Returns, for each table of people, its primary key and all columns that reference it through a

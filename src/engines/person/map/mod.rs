@@ -5,6 +5,7 @@
 //! from the `foreign_keys`. A link's `case` decides which log entries are erased. `migrations`
 //! detects DDL that removes a link, and `former` stores the removed links, which older entries
 //! still need. `search` finds a person's rows by following the links from parents to children.
+//! `personal_columns` decides which values are erased from the log although their row stays.
 
 pub mod case;
 pub mod column_names;
@@ -15,6 +16,7 @@ pub mod former;
 pub mod link;
 pub mod migrations;
 pub mod people;
+pub mod personal_columns;
 pub mod search;
 
 use self::defaults::OptionalKeys;

@@ -1,5 +1,4 @@
-//! Implements `declare_people('users')`, `undeclare_people`, and the DELETE trigger on such a
-//! table.
+//! Implements `declare_people('users')`, `undeclare_people`, and the row trigger on such a table.
 //!
 //! A *link* is a column of the personal data map that references a person, directly
 //! (`orders.user_id`) or through parent rows (`items.order_id`).
@@ -10,13 +9,14 @@ use super::{former, migrations};
 use crate::attachment::feature::Engine;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
-use crate::attachment::{argument, check, store};
-use crate::engines::person::erasure::deletion::{self, DeletedFrom};
+use crate::attachment::{check, store};
+use crate::engines::person::erasure::deletion::{self, DeletedFrom, Removal};
+use crate::engines::person::erasure::marks::{self, WatchedTable};
+use crate::engines::person::erasure::{delayed, pending};
 use crate::engines::person::map;
 use crate::engines::person::questions::open_questions;
 use crate::engines::person::spec::People;
 use crate::error::{self, person as errors};
-use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::rows::row::TriggerTuple;
 use pgrx::pg_sys::Oid;
@@ -30,7 +30,8 @@ pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
     let Ok([key]) = <[String; 1]>::try_from(Table::existing(table).primary_key()) else {
         error::raise(errors::no_key_of_people(&name))
     };
-    let people = People { key };
+    let deleted_if = store::read::<People>(table).and_then(|old| old.deleted_if);
+    let people = People { key, deleted_if };
     check::require_valid(table, &people);
     store::write(table, &people);
 
@@ -54,29 +55,53 @@ pub fn undeclare(table: Oid) -> bool {
         .for_removal(table, &People::default())
         .acquire();
 
+    delayed::warn_of_discarded(table);
     former::forget_people(table);
     store::take::<People>(table).is_some()
 }
 
-/// Queues the person in the trigger's OLD row, whose audit log entries are then erased at the
-/// commit.
+/// Queues the erasure of a person whom the trigger's statement has deleted, or has *marked* by
+/// making the option `deleted_if` true. Cancels the erasure if an UPDATE has removed the mark.
 pub fn queue_erasure(trigger: &PgTrigger) {
-    let People { key } = argument::of(trigger);
-    let relation = catalog::trigger_identity(trigger).relation;
-    let table = lookup::ancestors(relation.oid()).pop();
-    let table = table.unwrap_or(relation.oid());
-    let Some(old) = TriggerTuple::old_and_new(trigger).0 else {
+    let table = WatchedTable::of(trigger);
+    let (Some(old), new) = TriggerTuple::old_and_new(trigger) else {
         return;
     };
+    if new
+        .as_ref()
+        .is_some_and(|new| !table.is_affected(&old, new))
+    {
+        return;
+    }
 
     let source = DeletedFrom {
-        key: ColumnRef::new(table, &key),
-        people: Some(table),
+        key: ColumnRef::new(table.people, &table.key_name),
+        people: Some(table.people),
     };
-    deletion::queue_erasure(source, |column| {
-        old.text(catalog::stored_column(&catalog::columns::named(
-            relation.oid(),
-            column,
-        )?))
-    });
+    let Some(new) = new else {
+        let relation = catalog::trigger_identity(trigger).relation.oid();
+        let removal = if table.is_marked(&old) {
+            Removal::DeletionOfMarked
+        } else {
+            Removal::Deletion
+        };
+        return deletion::queue_erasure(source, removal, |column| {
+            old.text(catalog::stored_column(&catalog::columns::named(
+                relation, column,
+            )?))
+        });
+    };
+
+    let Some((old_id, new_id)) = table.id(&old).zip(table.id(&new)) else {
+        return;
+    };
+    match (table.is_marked(&old), table.is_marked(&new)) {
+        (false, true) => deletion::queue_erasure(source, Removal::Mark, |_| Some(new_id.clone())),
+        (true, false) => marks::cancel(table.people, vec![old_id]),
+        (true, true) if old_id != new_id => {
+            pending::change_id(table.people, &old_id, &new_id);
+            deletion::change_id_of_mark(&source, &old_id, &new_id);
+        }
+        (true, true) | (false, false) => (),
+    }
 }

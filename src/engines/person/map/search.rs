@@ -278,7 +278,12 @@ pub fn holds_uuids(link: &Link) -> bool {
 
 /// Returns the `ids` that exist in the column `key`, such as `users.id`. If the table or column was
 /// dropped, returns all of them, so that nobody is mistaken for a deleted person.
-pub fn existing_ids(key: &ColumnRef, mut ids: Vec<String>) -> HashSet<String> {
+pub fn existing_ids(key: &ColumnRef, ids: Vec<String>) -> HashSet<String> {
+    ids_where(key, ids, "true")
+}
+
+/// Like [`existing_ids`], but the row `t` must also meet an SQL condition.
+pub fn ids_where(key: &ColumnRef, mut ids: Vec<String>, condition: &str) -> HashSet<String> {
     let Some(table) = Table::of(key.table).filter(|table| table.column(&key.name).is_some()) else {
         return HashSet::from_iter(ids);
     };
@@ -291,7 +296,7 @@ pub fn existing_ids(key: &ColumnRef, mut ids: Vec<String>) -> HashSet<String> {
 
     ids.retain(|id| Id::of(base).is_some_and(|kind| kind.accepts(id)));
     let sql = format!(
-        "SELECT id FROM unnest($1) id WHERE EXISTS (SELECT FROM {} t WHERE {column} {equal} id.id::{type_name})",
+        "SELECT id FROM unnest($1) id WHERE EXISTS (SELECT FROM {} t WHERE {column} {equal} id.id::{type_name} AND ({condition}))",
         table.name
     );
     HashSet::from_iter(as_owner(table.owner, || {

@@ -5,8 +5,8 @@
 //! derived from a foreign key.
 
 use super::line::OfferKind;
-use super::open_questions;
 use super::wording::{holds_of_dismissal, type_condition};
+use super::{column_answer, open_questions};
 use crate::attachment::table::Table;
 use crate::engines::person::map::case::ErasureScope;
 use crate::engines::person::map::column_names::{only_acts, refers_plainly_to};
@@ -32,7 +32,13 @@ pub fn declare_rows(table: Oid, column_name: &str, answer: Answer) {
         table: Table::existing(table),
         keys: ForeignKeys::read(),
     };
+    let target = &answered.table;
     match answered.referencing_key(column_name) {
+        Some(_) if answer == Answer::Personal => column_answer::refuse_key(target, column_name),
+        None if answer == Answer::Personal => column_answer::declare_personal(target, column_name),
+        None if answer == Answer::No && column_answer::can_be_personal(target, column_name) => {
+            column_answer::declare_not_personal(target, column_name)
+        }
         Some(key) => answered.answer_referencing_key(&key, answer),
         None => {
             let column = catalog::column(&catalog::open(table), column_name);
@@ -127,7 +133,7 @@ impl AnsweredTable {
         });
 
         let mut entry = match answer {
-            Answer::No => self.not_exporting(column, default.as_ref()),
+            Answer::No | Answer::Personal => self.not_exporting(column, default.as_ref()),
             Answer::Own | Answer::Shared => {
                 self.remove_nobody(|old| old.answer.is_some());
                 self.exporting(column, answer)

@@ -8,27 +8,17 @@
 use crate::attachment::fix::FixStatement;
 use crate::attachment::literal::text_array;
 use crate::engines::audit::log_copies::AuditedTable;
+use crate::engines::person::map;
 use crate::engines::person::map::case::LinkCase;
+use crate::engines::person::map::column_names::is_named_like_copy;
 use crate::engines::person::map::link::Link;
+use crate::engines::person::map::personal_columns;
 use crate::engines::person::spec::Holds;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{columns, quote_literal};
-use crate::text::secret::words;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
-
-/// The last words of column names that suggest a copy from a person's row, as in
-/// `last_poster_email`.
-const COPIED: &str = "name username nickname fullname firstname lastname surname displayname slug login handle email phone avatar";
-
-/// Checks whether the link contains a person's id, or its parent is the table of people itself, as
-/// for a foreign key to `users.name`.
-pub fn is_direct(link: &Link) -> bool {
-    let parent = link.parent.as_ref();
-    link.entry.holds == Holds::Person
-        || parent.is_some_and(|parent| link.people.contains(&parent.table))
-}
 
 fn only_mentions(link: &Link) -> bool {
     !link.is_default()
@@ -45,7 +35,7 @@ fn only_mentions(link: &Link) -> bool {
 /// such links are omitted, and so are their undeclared children.
 pub fn personal_tables(links: &[Link]) -> HashSet<Oid> {
     let is_root = |link: &&Link| {
-        if is_direct(link) {
+        if link.is_direct() {
             !only_mentions(link)
         } else {
             link.parent.is_some() && link.case != LinkCase::Child
@@ -59,42 +49,11 @@ pub fn personal_tables(links: &[Link]) -> HashSet<Oid> {
             open.extend(
                 links
                     .iter()
-                    .filter(|link| !is_direct(link) && link.is_child_of(table)),
+                    .filter(|link| !link.is_direct() && link.is_child_of(table)),
             );
         }
     }
     tables
-}
-
-/// Checks whether `column` is named like a value of the person whom the column `key` references, as
-/// `last_poster_name` is for `last_poster_id`.
-fn is_named_like_copy(column: &str, key: &str) -> bool {
-    let is_copied = |word: &str| COPIED.split(' ').any(|copied| copied == word);
-    let name = words(column);
-    let mut stem = words(key);
-    stem.pop_if(|last| ["id", "uid", "uuid"].contains(&last.as_str()));
-    let Some((noun, role)) = stem.split_last() else {
-        return false;
-    };
-
-    // For the key `last_post_user_id`, `role` is `last_post` and `noun` is `user`. Examine the
-    // words of the column's name that follow `last_post`.
-    match name.strip_prefix(role) {
-        // `last_post_user_display_name` is a copy for the key `last_post_user_id`: it repeats
-        // `user`, and ends in a word of `COPIED`.
-        Some([first, .., last]) if first == noun => is_copied(last),
-        // For the key `last_post_user_id`, `last_post_email` is a copy, but `last_post_name` and
-        // `last_post_slug` describe the post.
-        Some([word]) if !role.is_empty() && noun.starts_with("user") && is_copied(word) => {
-            word != "name" && word != "slug"
-        }
-        // Ignore word boundaries, so that `last_post_useremail` and `lastpostusername` count as
-        // copies for the key `last_post_user_id`.
-        _ => name
-            .concat()
-            .strip_prefix(&stem.concat())
-            .is_some_and(is_copied),
-    }
 }
 
 /// The audited columns of one table that seem to copy a person's values, such as
@@ -106,7 +65,7 @@ pub struct CopiedColumns {
 
 impl CopiedColumns {
     /// Finds audited columns such as `last_poster_name` beside `last_poster_id`. Returns `None` if
-    /// there are none, or if the link cascades, because the row is then deleted with the person.
+    /// all have an answer, or if the link cascades, because the row is then deleted with the person.
     pub fn beside(link: &Link) -> Option<CopiedColumns> {
         if link.action == Some(KeyAction::Cascade) {
             return None;
@@ -119,6 +78,7 @@ impl CopiedColumns {
             .filter(|name| {
                 is_named_like_copy(name, &link.column.name)
                     && !link.table.primary_key().contains(name)
+                    && map::declared(link.table.oid, name).is_none()
             })
             .filter(|name| {
                 AuditedTable::of(link.table.oid).is_some_and(|table| table.records(name))
@@ -128,6 +88,33 @@ impl CopiedColumns {
             table: link.table.name.clone(),
             columns,
         })
+    }
+
+    /// Finds the copies that no erasure removes, because the declared key beside them erases nothing,
+    /// or names somebody who only acted on the row.
+    pub fn never_erased(link: &Link) -> Option<CopiedColumns> {
+        let is_answered = !link.is_default() && link.entry.holds != Holds::Nobody;
+        if !is_answered
+            || !link.is_direct()
+            || link.is_key_of_people()
+            || personal_columns::has_staying_rows(link)
+        {
+            return None;
+        }
+        CopiedColumns::beside(link)
+    }
+
+    pub fn names(&self) -> String {
+        self.columns.join(", ")
+    }
+
+    /// Returns the call that answers `no` for the columns, so that the log retains them.
+    pub fn call_that_keeps(&self) -> String {
+        let table = quote_literal(&self.table.to_string());
+        let call =
+            |column: &String| format!("declare_rows({table}, {}, 'no')", quote_literal(column));
+        let calls: Vec<_> = self.columns.iter().map(call).collect();
+        calls.join(", community_core.")
     }
 
     pub fn exclusion(&self) -> FixStatement {

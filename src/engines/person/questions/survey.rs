@@ -3,7 +3,6 @@
 //! A *link* is a column of the map that references a person, directly (`orders.user_id`) or through
 //! parent rows (`items.order_id`).
 
-use super::mentions;
 use crate::attachment::feature::Engine;
 use crate::attachment::table::Table;
 use crate::engines::person::map::case::{ErasureScope, LinkCase};
@@ -34,7 +33,7 @@ impl SurveyedSchema<'_> {
     pub fn has_party(&self, table: Oid) -> bool {
         let is_party = |link: &Link| {
             let acts_without_key = link.case == LinkCase::Unmapped && only_acts(&link.column.name);
-            (mentions::is_direct(link) || link.case == LinkCase::OneOfSeveral)
+            (link.is_direct() || link.case == LinkCase::OneOfSeveral)
                 && !link.is_acting()
                 && !acts_without_key
         };
@@ -78,7 +77,7 @@ impl<'a> Survey<'a> {
     pub fn exported_tables(&self) -> HashSet<Oid> {
         let exporting = self.mapped.iter().filter(|link| link.entry.exported);
         let (mut open, mut children): (Vec<&Link>, Vec<&Link>) =
-            exporting.partition(|link| mentions::is_direct(link));
+            exporting.partition(|link| link.is_direct());
 
         let mut tables = HashSet::new();
         while let Some(link) = open.pop() {

@@ -114,6 +114,18 @@ impl Question {
             return Some(Question::choice(about(link, doubt), calls));
         }
 
+        if let Some(copies) = CopiedColumns::never_erased(link) {
+            let doubt = format!(
+                "has copies of its person's values that no erasure removes: {}",
+                copies.names()
+            );
+            let calls = vec![("to retain the copies in the log", copies.call_that_keeps())];
+            return Some(Question {
+                copies: Some(copies),
+                ..Question::choice(about(link, &doubt), calls)
+            });
+        }
+
         let (doubt, note) = match link.withheld {
             Some(Withheld::Acting) => (ONLY_ACTED, ""),
             Some(Withheld::Several) => ("names one of several parties", ""),

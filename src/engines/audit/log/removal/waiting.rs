@@ -4,8 +4,12 @@
 //! Each deletion is a row of `community_state.waiting_erasure`. It references the person's row of
 //! `community_state.erasure`, which has the keys of their other rows. An id has several deletions
 //! if it was given to a new person, who was then deleted too.
+//!
+//! An UPDATE that makes the option `deleted_if` true *marks* a person, and gets such a row too. If
+//! that person is then deleted, the deletion gets a second row with the same deadline.
 
-use crate::pg::query::{self, Uncached};
+use crate::pg::catalog::{self, columns};
+use crate::pg::query::{self, Record, Uncached};
 use crate::state;
 use pgrx::datum::TimestampWithTimeZone;
 use pgrx::pg_sys::Oid;
@@ -16,6 +20,21 @@ const ADD: &str = "
 INSERT INTO community_state.waiting_erasure (people, id, deleted_at, due_at)
 SELECT DISTINCT $1::regclass, id, at, at + $3 * interval '1 microsecond'
 FROM unnest($2) AS id, (SELECT clock_timestamp() AS at OFFSET 0) AS now";
+
+const ADD_MARKS: &str = "
+INSERT INTO community_state.waiting_erasure (people, id, deleted_at, due_at, is_mark)
+SELECT $1::regclass, id, at, at + $3 * interval '1 microsecond', true
+FROM unnest($2) AS id, (SELECT clock_timestamp() AS at OFFSET 0) AS now";
+
+const ADD_WITH_LAST_DEADLINE: &str = "
+INSERT INTO community_state.waiting_erasure (people, id, deleted_at, due_at)
+SELECT DISTINCT ON (id) people, id, at, due_at
+FROM community_state.waiting_erasure, (SELECT clock_timestamp() AS at OFFSET 0) AS now
+WHERE people = $1::regclass AND id = ANY ($2) ORDER BY id, deleted_at DESC";
+
+const OF_TABLE: &str = "
+SELECT id, deleted_at, <is_mark> FROM community_state.waiting_erasure
+WHERE people = $1::regclass AND ($2 IS NULL OR id = ANY ($2)) ORDER BY deleted_at";
 
 const READ: &str = "
 SELECT people::oid, id, min(due_at), min(due_at) <= now(), max(deleted_at)
@@ -28,20 +47,21 @@ WITH due AS (
     DELETE FROM community_state.waiting_erasure WHERE (people, id, deleted_at) IN (
         SELECT people, id, deleted_at FROM community_state.waiting_erasure
         WHERE people = $1::regclass AND due_at <= now() FOR UPDATE SKIP LOCKED)
-    RETURNING id, deleted_at
+    RETURNING *
 ), resumed AS (
     UPDATE community_state.erasure SET searched_at = '-infinity' WHERE people = $1::regclass AND id IN (SELECT id FROM due))
-SELECT id, max(deleted_at) FROM due GROUP BY id";
+SELECT id, deleted_at, <is_mark> FROM due ORDER BY deleted_at";
 
 const REMOVE: &str =
     "DELETE FROM community_state.waiting_erasure WHERE people = $1::regclass AND id = $2";
 
-/// Cancels the last deletion of each id. The person's row of `erasure` remains for an earlier one.
+/// Cancels the last wait of each id, if it is a mark or a deletion as $3 says. The person's row of
+/// `erasure` remains for an earlier one.
 const CANCEL: &str = "
 WITH cancelled AS (
     DELETE FROM community_state.waiting_erasure WHERE (people, id, deleted_at) IN (
         SELECT people, id, max(deleted_at) FROM community_state.waiting_erasure
-        WHERE people::oid = ANY ($1) AND id = ANY ($2) GROUP BY 1, 2)
+        WHERE people = ANY ($1::regclass[]) AND id = ANY ($2) GROUP BY 1, 2) AND <is_mark> = $3
     RETURNING people, id, deleted_at)
 DELETE FROM community_state.erasure e USING cancelled c
 WHERE (e.people, e.id) = (c.people, c.id) AND NOT EXISTS (
@@ -66,6 +86,69 @@ pub struct WaitingPerson {
     pub deleted_at: i64,
 }
 
+#[derive(Clone, Copy, PartialEq)]
+pub enum WaitCause {
+    Deletion,
+    Mark,
+}
+
+/// One deletion or mark of a person, at the time `at` in microseconds.
+pub struct Wait {
+    pub id: String,
+    pub cause: WaitCause,
+    pub at: i64,
+}
+
+impl Wait {
+    fn read(row: &Record) -> Wait {
+        Wait {
+            id: row.required(1),
+            at: row.required::<TimestampWithTimeZone>(2).into_inner(),
+            cause: if row.required(3) {
+                WaitCause::Mark
+            } else {
+                WaitCause::Deletion
+            },
+        }
+    }
+}
+
+/// Checks for the column `is_mark`, which the table of release 0.11.0 lacks until it is upgraded.
+pub fn stores_marks() -> bool {
+    let table = catalog::find("community_state", TABLE);
+    table.is_some_and(|table| columns::named(table, "is_mark").is_some())
+}
+
+fn with_mark_column(sql: &str) -> String {
+    sql.replace(
+        "<is_mark>",
+        if stores_marks() { "is_mark" } else { "false" },
+    )
+}
+
+/// Stores that the people `ids` were marked just now, and must be erased after `microseconds`.
+pub fn add_marks(people: Oid, ids: Vec<String>, microseconds: i64) {
+    let arguments = [people.into(), ids.into(), microseconds.into()];
+    state::as_owner_of(TABLE, || query::execute(Uncached(ADD_MARKS), &arguments));
+}
+
+/// Stores that the marked people `ids` were deleted just now. They keep the deadline of their mark.
+pub fn add_with_last_deadline(people: Oid, ids: Vec<String>) {
+    if !ids.is_empty() {
+        let arguments = [people.into(), ids.into()];
+        state::as_owner_of(TABLE, || {
+            query::execute(Uncached(ADD_WITH_LAST_DEADLINE), &arguments)
+        });
+    }
+}
+
+/// Returns the waits of the people `ids`, or for `None` of all people of the table, oldest first.
+pub fn of_table(people: Oid, ids: Option<Vec<String>>) -> Vec<Wait> {
+    let arguments = [people.into(), ids.into()];
+    let read = || query::rows(&with_mark_column(OF_TABLE), &arguments, Wait::read);
+    state::as_owner_of(TABLE, read).unwrap_or_default()
+}
+
 /// Stores that the people `ids` were deleted just now, and must be erased after `microseconds`.
 pub fn add(people: Oid, ids: Vec<String>, microseconds: i64) {
     let arguments = [people.into(), ids.into(), microseconds.into()];
@@ -86,15 +169,9 @@ pub fn all() -> Vec<WaitingPerson> {
     state::as_owner_of(TABLE, read).unwrap_or_default()
 }
 
-/// Removes the deletions whose deadline has passed, and returns each id with the time of its
-/// deletion in microseconds.
-pub fn take_due(people: Oid) -> Vec<(String, i64)> {
-    let take = || {
-        query::rows(Uncached(TAKE_DUE), &[people.into()], |row| {
-            let deleted_at = row.required::<TimestampWithTimeZone>(2);
-            (row.required(1), deleted_at.into_inner())
-        })
-    };
+/// Removes the waits whose deadline has passed, and returns them, oldest first.
+pub fn take_due(people: Oid) -> Vec<Wait> {
+    let take = || query::rows(&with_mark_column(TAKE_DUE), &[people.into()], Wait::read);
     state::as_owner_of(TABLE, take).unwrap_or_default()
 }
 
@@ -107,9 +184,18 @@ pub fn remove(people: Oid, id: &str) {
 /// Cancels the erasures of the people `ids`, whom an undo has inserted again. `tables` has the
 /// written table and its relatives, since the rows may be in a partition of the table of people.
 pub fn cancel(tables: &[Oid], ids: Vec<String>) {
+    cancel_last(tables, ids, WaitCause::Deletion);
+}
+
+/// Cancels the last wait of each id, if it has this cause. An earlier one may be that of a previous
+/// holder of the id.
+pub fn cancel_last(tables: &[Oid], ids: Vec<String>, cause: WaitCause) {
     if !ids.is_empty() {
-        let arguments = [tables.to_vec().into(), ids.into()];
-        state::as_owner_of(TABLE, || query::execute(Uncached(CANCEL), &arguments));
+        let is_mark = cause == WaitCause::Mark;
+        let arguments = [tables.to_vec().into(), ids.into(), is_mark.into()];
+        state::as_owner_of(TABLE, || {
+            query::execute(&with_mark_column(CANCEL), &arguments)
+        });
     }
 }
 

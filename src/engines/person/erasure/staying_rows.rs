@@ -1,0 +1,472 @@
+//! Chooses the entries to erase of the rows that outlive their person, such as public comments.
+//!
+//! Ada's comment is logged with her IP address. Her removal sets `ip` to NULL, which logs the
+//! address again. Both entries are erased, because they have a value of a *personal column* that
+//! the live row no longer has. A moderator's edit of the text in between is retained.
+//!
+//! Only entries from the person's time in the row are erased. That time continues while the row's
+//! *link*, such as `user_id`, is NULL, and to the end of a transaction that hands the row over.
+//! A *removal* is a transaction that deleted, marked or erased the person.
+
+use super::attribution::{Attribution, RowOwner};
+use super::discovery::{self, Discovery, Reason};
+use super::fingerprints::{EntryFingerprints, Fingerprint, TransactionStamp};
+use super::logged_rows::{self, LoggedRows};
+use super::row_history::{self, HistoryVersion, RowHistory, RowStatus};
+use crate::engines::audit::log_copies::live;
+use crate::engines::audit::log_copies::logged_table::NOW;
+use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
+use crate::engines::person::map::case::{ErasureScope, LinkCase};
+use crate::engines::person::map::link::Link;
+use crate::engines::person::map::personal_columns::{finds_own_rows, has_staying_rows};
+use crate::engines::person::map::search::{
+    self, LinkValue, Person, Referenced, ValuesByLink, Visit,
+};
+use crate::pg::trees::expression::has_word;
+use std::cell::OnceCell;
+use std::collections::{BTreeSet, HashMap};
+use std::ops::RangeInclusive;
+
+/// The personal columns of this many live rows are in memory at a time.
+const BATCH_SIZE: usize = 1000;
+
+type Period = RangeInclusive<i64>;
+
+/// The removals of each person, by id.
+pub type Removals = HashMap<String, Vec<TransactionStamp>>;
+
+/// What an erasure does with one row that stays.
+pub struct StayingRow<'a> {
+    pub link: &'a Link,
+    pub key: &'a str,
+    pub to_erase: Vec<&'a HistoryVersion>,
+    /// The other entries from the person's time.
+    pub retained: Vec<&'a HistoryVersion>,
+    /// When the person's time began, if the row is live and nobody else has got it since.
+    pub own_since: Option<i64>,
+}
+
+/// The person's time in one row.
+#[derive(Default)]
+struct OwnTime {
+    /// The indexes of the entries from that time among the row's versions.
+    versions: Vec<usize>,
+    periods: Vec<Period>,
+    since: Option<i64>,
+    /// The link's last value that led to the person.
+    value: Option<LinkValue>,
+}
+
+/// A staying row that has entries from the person's time.
+struct Candidate {
+    key: String,
+    history_index: usize,
+    time: OwnTime,
+    /// The indexes of the personal columns among the table's compared columns.
+    personal: Vec<usize>,
+}
+
+pub struct StayingRows<'a> {
+    pub discovery: &'a Discovery<'a>,
+    pub attribution: &'a Attribution<'a>,
+    /// The values that `discovery` has searched each link for.
+    pub searched: &'a ValuesByLink,
+    pub removals: &'a Removals,
+    /// One of the people still has their row, so foreign keys can still reference it.
+    pub person_stays: bool,
+    /// When each staying parent was the person's, by the index of its child link and by its key.
+    /// `discovery` does not search for the children of such a row, as for a public post's images.
+    pub parents: HashMap<(usize, LinkValue), Vec<Period>>,
+}
+
+impl StayingRows<'_> {
+    /// Passes each staying row to `choose`, parents first. A row can be passed more than once.
+    pub fn visit_all(mut self, mut choose: impl FnMut(StayingRow)) {
+        let discovery = self.discovery;
+        search::descend(discovery.links, &mut self.searched.clone(), |visit| {
+            if !has_staying_rows(visit.link) {
+                return Vec::new();
+            }
+            let work = || self.visit(visit, &mut choose);
+            discovery.reason.guard(&visit.link.table, work)
+        });
+    }
+
+    fn visit(&mut self, visit: &Visit, choose: &mut impl FnMut(StayingRow)) -> Referenced {
+        let discovery = self.discovery;
+        let link = visit.link;
+        let mut referenced = vec![Vec::new(); visit.children.len()];
+        let children = self.followed_children(visit);
+
+        let Some(rows) = discovery.tables.get(&link.table.name) else {
+            // Without a log, a live row counts as having always been the person's.
+            if !children.is_empty() && link.erasure_scope() == ErasureScope::Deleted {
+                let mut live = search::read_table(visit, &Person::default());
+                for (place, child_index) in children {
+                    referenced[place] = std::mem::take(&mut live[place]);
+                    for value in &referenced[place] {
+                        self.add_parent(child_index, value, vec![i64::MIN..=NOW]);
+                    }
+                }
+            }
+            return referenced;
+        };
+
+        let (keys, live) = self.keys(visit, rows, !children.is_empty());
+        rows.read(&keys);
+        let erased_whole = &discovery.found[visit.link_index].to_erase;
+        let mut candidates = Vec::new();
+        let always_personal = OnceCell::new();
+        for key in keys {
+            for (history_index, history) in rows.histories(&key).iter().enumerate() {
+                let is_live_match = history.status == RowStatus::Live && live.contains(&key);
+                if history.status == RowStatus::Unpaired
+                    || erased_whole.contains(&(key.clone(), history_index))
+                    || !meets_condition(link, rows, history, is_live_match)
+                {
+                    continue;
+                }
+
+                let time = self.own_time(visit.link_index, rows, &key, history_index);
+                for (place, child_index) in &children {
+                    let columns = logged_rows::referenced(&discovery.links[*child_index]);
+                    let last = history.values(&rows.column_indexes(&columns)).next_back();
+                    if let Some((value, _)) = last
+                        && history.status != RowStatus::Moved
+                        && !time.periods.is_empty()
+                    {
+                        self.add_parent(*child_index, &value, time.periods.clone());
+                        referenced[*place].push(value);
+                    }
+                }
+
+                if time.versions.is_empty() {
+                    continue;
+                }
+                let always = always_personal.get_or_init(|| {
+                    let columns = rows.compared().columns.iter();
+                    columns
+                        .map(|column| column.is_personal_for(link))
+                        .collect::<Vec<_>>()
+                });
+                candidates.push(Candidate {
+                    personal: self.personal_columns(link, rows, history, &time, always),
+                    key: key.clone(),
+                    history_index,
+                    time,
+                });
+            }
+            if candidates.len() >= BATCH_SIZE {
+                compare_with_live_rows(link, rows, std::mem::take(&mut candidates), choose);
+            }
+        }
+        compare_with_live_rows(link, rows, candidates, choose);
+        referenced
+    }
+
+    fn add_parent(&mut self, child_index: usize, value: &LinkValue, periods: Vec<Period>) {
+        let known = self.parents.entry((child_index, value.clone()));
+        known.or_default().extend(periods);
+    }
+
+    /// Returns the child links whose rows are the person's while their parent is, each as its
+    /// position in `visit.children` and its index. Other people's replies to her post are not. A
+    /// key to a slug is skipped, because another parent may have had that slug before.
+    fn followed_children(&self, visit: &Visit) -> Vec<(usize, usize)> {
+        let link = visit.link;
+        if !finds_own_rows(link) && link.case != LinkCase::Child {
+            return Vec::new();
+        }
+
+        let mut children: Vec<_> = visit.children.iter().copied().enumerate().collect();
+        children.retain(|(place, child_index)| {
+            let child = &self.discovery.links[*child_index];
+            let mut primary_key = link.table.primary_key().into_iter();
+            has_staying_rows(child)
+                && (child.entry.exported && !child.is_owned() || child.case == LinkCase::Child)
+                && primary_key.all(|name| visit.keys[*place].contains(&name))
+        });
+        children
+    }
+
+    /// Returns the keys of the rows in which the link has ever had one of the visit's values, and
+    /// those of the live rows that have one now.
+    fn keys(
+        &self,
+        visit: &Visit,
+        rows: &LoggedRows,
+        has_children: bool,
+    ) -> (BTreeSet<String>, BTreeSet<String>) {
+        let link = visit.link;
+        let found = &self.discovery.found[visit.link_index];
+        let (searched, of_staying_parents): (Vec<_>, Vec<_>) = (visit.values.iter().cloned())
+            .partition(|value| self.searched[visit.link_index].contains(value));
+
+        let mut keys = BTreeSet::new();
+        let mut live = BTreeSet::new();
+        if !searched.is_empty() {
+            keys = found.keys.clone();
+            live = found.live.clone();
+            // A deletion has not looked for live rows if the link erases only deleted ones. The log
+            // does not show the link of a row that is older than auditing.
+            if self.discovery.reason == Reason::Deletion
+                && link.erasure_scope() == ErasureScope::Deleted
+                && (self.person_stays || link.action.is_none() || !link.is_direct())
+            {
+                live = discovery::live_keys(link, &searched, rows);
+                keys.extend(live.iter().cloned());
+            }
+        }
+
+        if !of_staying_parents.is_empty() {
+            let children = discovery::live_keys(link, &of_staying_parents, rows);
+            let columns = &rows.compared().columns;
+            let mut wanted = EntrySearch {
+                logs: &rows.logs,
+                column: link.columns().into_iter().next(),
+                values: search::texts(&of_staying_parents, 0),
+            };
+            let mut since = None;
+            if has_children || columns.iter().any(|column| column.is_personal_for(link)) {
+                keys.extend(children.iter().cloned());
+            } else {
+                // Only a removal can make a column personal here, so skip the rows that have not
+                // changed since. The log's indexes find the others.
+                wanted.column = None;
+                wanted.values = children.iter().cloned().collect();
+                let starts = self
+                    .removals
+                    .values()
+                    .flatten()
+                    .map(|removal| removal.start);
+                since = starts
+                    .min()
+                    .flatten()
+                    .and_then(|start| start.try_into().ok());
+            }
+            keys.extend(log_search::keys(&[wanted], since).remove(0));
+            live.extend(children);
+        }
+        (keys, live)
+    }
+
+    fn own_time(
+        &self,
+        link_index: usize,
+        rows: &LoggedRows,
+        key: &String,
+        history_index: usize,
+    ) -> OwnTime {
+        let histories = rows.histories(key);
+        let history = &histories[history_index];
+        let indexes = rows.column_indexes(&self.discovery.links[link_index].columns());
+        let stored_since = self.discovery.surviving[link_index].get(key).copied();
+
+        let mut time = OwnTime::default();
+        let mut handover = None;
+        for (index, version) in history.versions.iter().enumerate() {
+            let transaction = version.fingerprints.as_ref().map(|own| own.transaction);
+            let [old, new] = version.values(&indexes);
+            let is_own = |value: &LinkValue| self.leads_to_person(link_index, value, version);
+
+            // An erased entry may have handed the row over, unless an earlier erasure of this
+            // person has stored that the row was hers then.
+            let (was_own, stays_own) = if version.is_erased {
+                let begun = history.versions[0].moment..=version.moment;
+                let is_stored = stored_since.is_some_and(|since| begun.contains(&since));
+                (is_stored, is_stored)
+            } else {
+                let was_own = old.as_ref().map_or(time.since.is_some(), is_own);
+                match &new {
+                    Some(value) if new != old => (was_own, is_own(value)),
+                    _ => (was_own, was_own),
+                }
+            };
+
+            if was_own || stays_own {
+                time.since.get_or_insert(version.moment);
+                time.value = if stays_own { new.or(old) } else { old }.or(time.value);
+            }
+            if was_own && !stays_own {
+                handover = transaction;
+            }
+            let is_in_handover = handover
+                .zip(transaction)
+                .is_some_and(|(one, other)| one.is_same(other));
+            if (was_own || stays_own || is_in_handover)
+                && version.keeps_values()
+                && version.moment <= self.discovery.until
+            {
+                time.versions.push(index);
+            }
+            if !stays_own && let Some(since) = time.since.take() {
+                time.periods.push(since..=version.moment);
+            }
+        }
+
+        // The children of a deleted row are logged after it, and those of a row that is older than
+        // auditing can be logged before its first entry.
+        if let Some(since) = time.since {
+            let end = row_history::end_of_key(&histories, history_index);
+            time.periods.push(since..=end);
+        }
+        if let Some(first) = time.periods.first_mut()
+            && history_index == 0
+            && *first.start() == history.versions[0].moment
+        {
+            *first = i64::MIN..=*first.end();
+        }
+        time
+    }
+
+    /// Checks whether a link's value led to the person when `version` was written.
+    fn leads_to_person(
+        &self,
+        link_index: usize,
+        value: &LinkValue,
+        version: &HistoryVersion,
+    ) -> bool {
+        let led_at = |moment: i64| {
+            let periods = self.parents.get(&(link_index, value.clone()));
+            periods.is_some_and(|all| all.iter().any(|period| period.contains(&moment)))
+                || self.attribution.owner_at(link_index, value.clone(), moment) == RowOwner::Person
+        };
+
+        // A child stays the person's to the end of the transaction that hands its parent over.
+        let start = version
+            .fingerprints
+            .as_ref()
+            .and_then(|own| own.transaction.start);
+        led_at(version.moment)
+            || !self.discovery.links[link_index].is_direct() && start.is_some_and(led_at)
+    }
+
+    /// Returns the indexes of the compared columns that are personal in one row, and of which its
+    /// entries from the person's time have a value.
+    fn personal_columns(
+        &self,
+        link: &Link,
+        rows: &LoggedRows,
+        history: &RowHistory,
+        time: &OwnTime,
+        always_personal: &[bool],
+    ) -> Vec<usize> {
+        // A link to a parent does not show which of the people the row belongs to.
+        let id = time.value.as_ref().filter(|_| link.parent.is_none());
+        let own_removals = id.and_then(|id| self.removals.get(&id.concat()));
+        let is_removal = |entry: &EntryFingerprints| {
+            let is_same = |removal: &TransactionStamp| removal.is_same(entry.transaction);
+            match own_removals {
+                Some(own) => own.iter().any(is_same),
+                None => self.removals.values().flatten().any(is_same),
+            }
+        };
+
+        let versions = time.versions.iter().map(|index| &history.versions[*index]);
+        let entries = versions.filter_map(|version| version.fingerprints.as_deref());
+        let mut personal = Vec::new();
+        for (index, column) in rows.compared().columns.iter().enumerate() {
+            let has_value =
+                |entry: &EntryFingerprints| entry.values[index].iter().any(|one| one.is_value());
+            let is_overwritten =
+                |entry: &EntryFingerprints| entry.overwrites(index) && is_removal(entry);
+            if entries.clone().any(has_value)
+                && (always_personal[index]
+                    || column.is_content && entries.clone().any(is_overwritten))
+            {
+                personal.push(index);
+            }
+        }
+        personal
+    }
+}
+
+/// Checks the condition of a polymorphic link, such as `owner_type = 'User'`. It can be evaluated
+/// only for the row's last values, so a row whose type has changed does not count: its former
+/// `owner_id` may be that of a team.
+fn meets_condition(
+    link: &Link,
+    rows: &LoggedRows,
+    history: &RowHistory,
+    is_live_match: bool,
+) -> bool {
+    let Some(condition) = &link.entry.condition else {
+        return true;
+    };
+
+    for (index, column) in rows.compared().columns.iter().enumerate() {
+        if has_word(condition, &column.name) {
+            let entries = history
+                .versions
+                .iter()
+                .filter_map(|one| one.fingerprints.as_ref());
+            let mut values = entries
+                .flat_map(|entry| entry.values[index])
+                .filter(|one| one.is_value());
+            if values
+                .next()
+                .is_some_and(|first| values.any(|other| other != first))
+            {
+                return false;
+            }
+        }
+    }
+    is_live_match || discovery::meets(link, history, condition)
+}
+
+/// Chooses the entries that have a personal value which the live row lacks. A deleted row lacks all.
+fn compare_with_live_rows(
+    link: &Link,
+    rows: &LoggedRows,
+    candidates: Vec<Candidate>,
+    choose: &mut impl FnMut(StayingRow),
+) {
+    let live_key = |candidate: &Candidate| rows.live_key(&candidate.key, candidate.history_index);
+    let compared = candidates.iter().filter(|one| !one.personal.is_empty());
+    let keys: Vec<_> = compared.filter_map(live_key).collect();
+    let indexes: BTreeSet<_> = candidates.iter().flat_map(|one| &one.personal).collect();
+    let name = |index: usize| &rows.compared().columns[index].name;
+    let names = indexes.into_iter().map(|index| name(*index).clone());
+    let mut live_rows = HashMap::new();
+    if !keys.is_empty() {
+        live_rows = live::rows(&rows.table, &keys, names.collect());
+    }
+
+    for candidate in &candidates {
+        let live_row = live_key(candidate).and_then(|key| live_rows.get(&key));
+        let live_values: Vec<_> = (candidate.personal.iter())
+            .map(|index| {
+                (
+                    *index,
+                    Fingerprint::of(live_row.and_then(|row| row.get(name(*index)))),
+                )
+            })
+            .collect();
+        let has_former_value = |version: &&HistoryVersion| {
+            version.fingerprints.as_ref().is_some_and(|entry| {
+                live_values.iter().any(|(index, live)| {
+                    let mut logged = entry.values[*index].iter();
+                    logged.any(|value| value.is_value() && value != live)
+                })
+            })
+        };
+
+        let history = &rows.histories(&candidate.key)[candidate.history_index];
+        let versions = candidate
+            .time
+            .versions
+            .iter()
+            .map(|index| &history.versions[*index]);
+        let (to_erase, retained) = versions.partition(has_former_value);
+        choose(StayingRow {
+            link,
+            key: &candidate.key,
+            to_erase,
+            retained,
+            own_since: candidate
+                .time
+                .since
+                .filter(|_| history.status == RowStatus::Live),
+        });
+    }
+}

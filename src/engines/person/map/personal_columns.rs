@@ -1,0 +1,205 @@
+//! Decides which columns of a table are *personal*. A public comment outlives its author, but the
+//! former values of its personal column `ip` are erased from the audit log with her.
+//!
+//! A *link* is a column of the personal data map that references a person, directly
+//! (`comments.user_id`) or through parent rows (`attachments.comment_id`). A column is personal for
+//! a link, because `last_poster_name` describes the last poster, and not the topic's author.
+
+use super::case::ErasureScope;
+use super::column_names::{
+    is_creator, is_named_like_a_key, is_named_like_an_id, is_named_like_copy, is_named_personal,
+    is_named_personal_number, is_type_of,
+};
+use super::foreign_keys::ForeignKeys;
+use super::link::Link;
+use crate::attachment::store;
+use crate::attachment::table::Table;
+use crate::engines::audit::log_copies::AuditedTable;
+use crate::engines::person::spec::{Answer, Entry, Holds, Id, People};
+use crate::pg::catalog::types::PgType;
+use crate::pg::catalog::{self, columns};
+use crate::pg::trees::expression::has_word;
+use pgrx::pg_sys::{self, Oid};
+
+/// The letters in `pg_type.typcategory` of booleans, dates and times, enums, numbers, ranges and
+/// intervals. A removal changes such columns for its own bookkeeping, as with `updated_at`.
+const BOOKKEEPING_TYPES: &[u8] = b"BDENRT";
+
+/// A column whose logged values an erasure compares with each other, and with the live row.
+pub struct ValueColumn {
+    pub name: String,
+    /// The column becomes personal in a row in which the person's removal overwrites it.
+    pub is_content: bool,
+    /// The type or the name suggests a personal value, such as an IP address.
+    looks_personal: bool,
+    answer: ColumnAnswer,
+    /// The keys to people beside which the column is named like a copy: `editor_id` for
+    /// `editor_email`.
+    copied_for: Vec<String>,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum ColumnAnswer {
+    Missing,
+    Personal,
+    No,
+}
+
+impl ValueColumn {
+    /// Returns the columns that can be personal, and those that the condition of a declaration
+    /// reads, such as `owner_type`.
+    pub fn all(table: &Table) -> Vec<ValueColumn> {
+        let attachments = store::attachments::<Entry>(table.oid);
+        let declared: Vec<&Entry> = attachments.iter().filter_map(|one| one.typed()).collect();
+        let foreign_keys = ForeignKeys::of_table(table.oid);
+        let keys = key_columns(table, &foreign_keys, &declared);
+        let keys_to_people = keys_to_people(&foreign_keys, &declared);
+
+        let mut found = Vec::new();
+        for column in columns::all(table.oid) {
+            let name = column.name;
+            let answer = match declared.iter().find(|entry| entry.key() == name) {
+                Some(entry) if entry.answer == Some(Answer::Personal) => ColumnAnswer::Personal,
+                Some(entry) if entry.holds == Holds::Nobody => ColumnAnswer::No,
+                _ => ColumnAnswer::Missing,
+            };
+
+            let base_type = catalog::base_type(column.type_oid);
+            let element = PgType::of(base_type)
+                .element
+                .map_or(base_type, catalog::base_type);
+            let is_key = keys
+                .iter()
+                .any(|key| *key == name || is_type_of(&name, key))
+                || is_named_like_a_key(&name)
+                || Id::of(base_type) == Some(Id::Uuid) && is_named_like_an_id(&name);
+            let is_content = !is_key && !BOOKKEEPING_TYPES.contains(&PgType::of(element).category);
+            let looks_personal = !is_key && looks_personal(&name, element, is_content);
+
+            let mut conditions = declared.iter().filter_map(|entry| entry.condition.as_ref());
+            if is_content
+                || looks_personal
+                || answer == ColumnAnswer::Personal
+                || conditions.any(|condition| has_word(condition, &name))
+            {
+                let mut copied_for = keys_to_people.clone();
+                copied_for.retain(|key| is_content && is_named_like_copy(&name, key));
+                found.push(ValueColumn {
+                    name,
+                    is_content,
+                    looks_personal,
+                    answer,
+                    copied_for,
+                });
+            }
+        }
+        found
+    }
+
+    /// Checks whether the column is personal in all rows of `link`, whatever a removal overwrites.
+    pub fn is_personal_for(&self, link: &Link) -> bool {
+        match self.answer {
+            ColumnAnswer::No => false,
+            _ if link.is_direct() && self.copied_for.contains(&link.column.name) => true,
+            ColumnAnswer::Personal => !is_about_somebody_else(link),
+            ColumnAnswer::Missing => {
+                self.looks_personal && self.copied_for.is_empty() && finds_own_rows(link)
+            }
+        }
+    }
+
+    /// Checks whether the column is personal without an answer, at least for some link.
+    pub fn is_guessed(&self) -> bool {
+        self.looks_personal || !self.copied_for.is_empty()
+    }
+
+    /// Checks whether the column copies a value of another person than the one in `link`.
+    pub fn is_copy_for_other_key(&self, link: &Link) -> bool {
+        !self.copied_for.is_empty() && !self.copied_for.contains(&link.column.name)
+    }
+}
+
+/// Returns the columns of the primary key and of foreign keys, and those declared as links.
+pub fn key_columns(table: &Table, foreign_keys: &ForeignKeys, declared: &[&Entry]) -> Vec<String> {
+    let mut keys = table.primary_key();
+    keys.extend(foreign_keys.iter().map(|key| key.child.name.clone()));
+    for entry in declared {
+        if !matches!(entry.holds, Holds::Nobody | Holds::Copy) {
+            keys.push(entry.key());
+        }
+    }
+    keys
+}
+
+fn keys_to_people(foreign_keys: &ForeignKeys, declared: &[&Entry]) -> Vec<String> {
+    let mut keys = Vec::new();
+    for key in foreign_keys.iter() {
+        let parent = key.parent.table;
+        // A key to a table with one row per person, such as `profiles`, can hold their id too.
+        let is_id = || ForeignKeys::of_table(parent).action(&key.parent).is_some();
+        if store::has::<People>(parent) || catalog::find("auth", "users") == Some(parent) || is_id()
+        {
+            keys.push(key.child.name.clone());
+        }
+    }
+    let ids = declared.iter().filter(|entry| entry.holds == Holds::Person);
+    keys.extend(ids.map(|entry| entry.key()));
+    keys
+}
+
+fn looks_personal(name: &str, element_type: Oid, is_content: bool) -> bool {
+    match element_type {
+        pg_sys::INETOID => true,
+        pg_sys::INT8OID | pg_sys::NUMERICOID => is_named_personal_number(name),
+        _ => is_content && is_named_personal(name),
+    }
+}
+
+/// Checks whether an erasure looks for personal columns in the rows of `link`. It does not for the
+/// person's own row, which is always erased whole.
+pub fn has_staying_rows(link: &Link) -> bool {
+    link.ended.is_none()
+        && !link.is_acting()
+        && link.erasure_scope() != ErasureScope::Nothing
+        && !link.is_key_of_people()
+}
+
+/// Checks whether the link's rows are known to be the person's, so that a column named `email` has
+/// her address. That is not so for a letter's recipient, or for the clerk who entered a customer.
+pub fn finds_own_rows(link: &Link) -> bool {
+    let is_undeclared_creator = link.is_default() && is_creator(&link.column.name);
+    link.entry.exported && !is_undeclared_creator && !is_about_somebody_else(link)
+}
+
+/// Checks whether the link's rows are known to describe another person: a user whom the person has
+/// invited, or a customer whose `created_by` is not exported.
+fn is_about_somebody_else(link: &Link) -> bool {
+    link.people.contains(&link.table.oid) || is_creator(&link.column.name) && !link.entry.exported
+}
+
+/// Returns the column `erasure` of `personal_data()`, which ends with the link's personal columns.
+pub fn describe_erasure(link: &Link) -> Option<String> {
+    let erasure = link.entry.erasure.clone();
+    if !has_staying_rows(link) {
+        return erasure;
+    }
+
+    let audited = AuditedTable::of(link.table.oid);
+    let mut columns = ValueColumn::all(&link.table);
+    columns.retain(|column| {
+        let is_excluded = audited
+            .as_ref()
+            .is_some_and(|one| !one.records(&column.name));
+        column.is_personal_for(link) && !is_excluded
+    });
+    if columns.is_empty() {
+        return erasure;
+    }
+
+    let names: Vec<_> = columns.into_iter().map(|column| column.name).collect();
+    let sentence = format!(
+        "Former values of the personal columns are erased from the log: {}.",
+        names.join(", ")
+    );
+    Some(erasure.map_or(sentence.clone(), |first| format!("{first} {sentence}")))
+}
