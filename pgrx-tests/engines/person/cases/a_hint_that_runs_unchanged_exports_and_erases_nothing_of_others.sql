@@ -15,7 +15,7 @@ CREATE TABLE matches (user_id int REFERENCES users, other_id int REFERENCES user
 \ir ../lines.sql
 SELECT create_mutual_choice('likes', '{}', 'user_id', 'liked_id', 'yes', 'matches');
 \set said `PGOPTIONS= psql -qXAt -c "SELECT FROM community_core.declare_people('users'), community_core.declare_people('contacts') c" 2>&1`
-SELECT test.holds(:'said' ~ 'likes' AND :'said' !~ 'liked_id', :'said');
+SELECT test.holds(:'said' ~ 'open questions' AND :'said' !~ 'liked_id', :'said');
 INSERT INTO users VALUES (1, 'ada'), (2, NULL);
 INSERT INTO boards VALUES (1, 1, 'ada'), (2, 2, NULL);
 INSERT INTO cards VALUES (1, 1, 2, 'card'), (2, 2, 1, 'other');
