@@ -66,6 +66,21 @@ fn the_rules_can_be_switched_off_without_the_library_and_on_again() {
 }
 
 #[test]
+fn the_removal_script_carries_out_the_waiting_erasures() {
+    let database = Database::after(Cluster::shared(), APPLICATION);
+    let mut client = database.connect();
+    run(
+        &mut client,
+        "SELECT community_core.declare_people('users');
+         SELECT community_core.set_option('users', 'deleted_if', 'name IS NULL');
+         UPDATE users SET name = NULL WHERE id = 1",
+    );
+    run_block(&database, UNINSTALLING, "## Remove the extension", 0);
+    let named = "SELECT count(*) FROM public_audit.audit_log l WHERE l::text ~ 'Ada'";
+    assert_eq!(as_text(&mut client, named), "4");
+}
+
+#[test]
 fn no_rule_stays_after_everything_is_removed() {
     let database = Database::after(Cluster::shared(), APPLICATION);
     run_block(&database, UNINSTALLING, "## Remove the extension", 0);
