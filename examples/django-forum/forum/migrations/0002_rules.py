@@ -10,12 +10,15 @@ SELECT community_core.audit_tables(
               django_content_type, auth_permission}',
     exclude => '{auth_user.last_login}');
 SELECT community_core.declare_people('auth_user');
+SELECT community_core.set_option('auth_user', 'is_actor', 'on');
+SELECT community_core.declare_rows('django_admin_log', 'user_id', 'no');
 SELECT community_core.declare_personal_data(
     'forum_topic', 'id', holds => 'nobody');
 SELECT community_core.declare_personal_data(
     'auth_group', 'id', holds => 'nobody');
 """
 REVERSE = """
+SELECT community_core.undeclare_personal_data('django_admin_log', 'user_id');
 SELECT community_core.undeclare_personal_data('auth_group', 'id');
 SELECT community_core.undeclare_personal_data('forum_topic', 'id');
 SELECT community_core.undeclare_people('auth_user');
