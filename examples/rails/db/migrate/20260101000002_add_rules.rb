@@ -7,6 +7,7 @@ class AddRules < ActiveRecord::Migration[6.1]
         'topics', 'last_reply_at', 'max(created_at)', 'replies');
       SELECT community_core.audit_tables(skip => '{jobs,versions}');
       SELECT community_core.declare_people('users');
+      SELECT community_core.set_option('users', 'is_actor', 'on');
       SELECT community_core.declare_personal_data(
         'topics', 'id', holds => 'nobody');
     SQL

@@ -31,6 +31,7 @@ SELECT community_core.create_benchmark(name => 'side.pay',
 GRANT SELECT ON side.pay TO app;
 
 SELECT * FROM community_core.declare_people('"User"');
+SELECT community_core.set_option('"User"', 'is_actor', 'on');
 SELECT community_core.declare_personal_data('"Friendship"', 'lowId');
 SELECT community_core.declare_personal_data('"Friendship"', 'highId');
 SELECT community_core.declare_personal_data(
