@@ -162,6 +162,9 @@ $$Turns an audit log back into an ordinary table, and records that fact in its h
 The entries and their hashes are retained. A later `create_audit_log` continues the chains, so `verify_audit` reports what was changed in
 between.
 
+Erasures of people that wait for their deadline are first carried out in this log, because no undo can follow. Under a legal
+hold, the call only warns about them.
+
 Arguments:
 - log: A log owned by the caller.
 

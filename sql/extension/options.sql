@@ -1,7 +1,7 @@
 -- The comments of the functions for options.
 
 COMMENT ON FUNCTION set_option(regclass, text, text) IS
-$$Sets an option of an audit log, of an audited table, of a benchmark, of an adopted table, or of a table's retention policies.
+$$Sets an option of an audit log, of an audited table, of a table of people, of a benchmark, of an adopted table, or of a table's retention policies.
 
 Options are included in dumps, and are preserved when you repeat a feature's create call. Removing the feature removes
 its options.
@@ -10,16 +10,17 @@ The call waits for transactions that are writing to the relation. It blocks new 
 `deadlock_timeout`, then lets them proceed and retries. Setting `module_access` does not back off in this way.
 
 Arguments:
-- relation: A log, a benchmark's view, an adopted table, an audited table, or a table with a retention policy. It must belong to the caller.
+- relation: A log, a benchmark's view, an adopted table, an audited table, a table of people, or a table with a retention policy. It must belong to the caller.
 - name: One of the names that `options` lists for the relation.
 - value: The new value. NULL resets the option to its default.
 
 Errors:
 - 22004: The relation or the name is NULL.
-- 22023: The relation has no such option, or the value is invalid. The message lists the valid ones.
+- 22023: The relation has no such option, or the value is invalid. The message lists the valid ones. `deleted_if` must be
+  an immutable condition on the row's columns.
 - 42501: The caller does not own the relation, or `module_access` would show the addresses of accounts to strangers.
 - 55000: `compact_seals` is enabled before `ALTER EXTENSION UPDATE`, or while a session that is older than the library is
-  connected.
+  connected. Or `is_actor` is enabled for a second table of one log, and neither has uuids as keys.
 - 55P03: The relation could not be locked within `lock_timeout`.
 
 Example:

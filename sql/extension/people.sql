@@ -4,13 +4,14 @@ COMMENT ON FUNCTION declare_people(regclass) IS
 $$Declares the table that contains your users, so that their data can be exported and erased.
 
 Each column that references the table is added to the personal data map, including those of later migrations. The export
-excludes columns that look like secrets, and rows on which the person only acted or that reference several people. A
-notice reports such rows, and `declare_rows` overrides these defaults. `doctor()` prints one statement with the tables that
-need your decision.
+excludes columns that look like secrets, and rows on which the person only acted or that reference several people.
+`declare_rows` overrides these defaults. One notice gives the number of open questions, and `doctor()` prints one statement
+with the tables that need your decision.
 
 When the deletion of a person commits, the values of their rows are erased from the audit logs. This applies to tables
 that are audited as erasable, and to those that were until you skipped or stopped them. The log option `erase_after`
-delays the erasure.
+delays the erasure. The table's option `deleted_if` makes an UPDATE count as the deletion, and with `is_actor` the person is
+erased as the actor too.
 
 Arguments:
 - table: A table of the caller, with a primary key of one column of type uuid, integer or text.
@@ -31,7 +32,8 @@ $$;
 COMMENT ON FUNCTION undeclare_people(regclass) IS
 $$Undoes `declare_people`, and changes no row.
 
-Declarations made with `declare_rows` or `declare_personal_data` are retained.
+Declarations made with `declare_rows` or `declare_personal_data` are retained. The table's waiting erasures are discarded
+with a warning, so call `erase_person` for these people first.
 
 Arguments:
 - table: A table of the caller.

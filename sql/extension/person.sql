@@ -172,7 +172,8 @@ $$;
 COMMENT ON FUNCTION personal_data() IS
 $$Lists each column that refers to a person, whether its rows are exported, and what an erasure does.
 
-Returns: The arguments of `declare_personal_data`, as columns.
+Returns: The arguments of `declare_personal_data`, as columns. `erasure` ends with the personal columns, whose former
+values are erased from the log even if their row stays.
 
 Errors: None.
 
