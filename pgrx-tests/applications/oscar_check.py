@@ -90,6 +90,7 @@ def main(variant: str) -> None:
     report = Report()
     sql("SELECT community_core.audit_tables()")
     sql("SELECT community_core.declare_people('auth_user')")
+    sql("SELECT community_core.set_option('auth_user', 'is_actor', 'on')")
     lines = str(sql("SELECT hint FROM community_core.status() WHERE check_name = 'personal_data'")).count(", NULL, ")
     report.expect_none(f"the statement has {lines} lines, and at most {MOST_LINES}", lines > MOST_LINES)
     answer_doctor()
