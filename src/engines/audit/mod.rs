@@ -75,6 +75,7 @@ pub use log::audited_tables::{current_log, tables_of};
 pub use log::notes;
 pub use log::removal::{postponed, waiting};
 pub use log::{ENTRY_SETTINGS, KeyType, Log, OpenLog, TEXT_SETTINGS, table_name};
+pub use log::{name_list, options::IGNORE_REFERENCES};
 pub use log::{note::is_on_hold, setup::create::erases_accounts};
 pub use operation::Operation;
 pub use reading::{entry, image, key, layout, scope};

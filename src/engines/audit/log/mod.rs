@@ -19,6 +19,7 @@ pub mod columns;
 pub mod find;
 pub mod hash;
 pub mod insert_columns;
+pub mod name_list;
 pub mod note;
 pub mod notes;
 pub mod options;

@@ -5,13 +5,12 @@
 //! erasure of deleted people. Changes of `keep` and `hold` are additionally written as notes:
 //! tamper-evident metadata in the log's hash chain `~notes`.
 
-use super::accepted;
 use super::note::{self, NoteEvent, Terms};
 use super::proof::pruned_ranges::PruningHistory;
 use super::removal::waiting;
 use super::sealing::{lane, seal};
 use super::setup::auditor;
-use super::{LANES, Log};
+use super::{LANES, Log, accepted, name_list};
 use crate::attachment::module_script;
 use crate::attachment::options::{self, OptionDefinition};
 use crate::pg::context::with_settings;
@@ -66,6 +65,25 @@ fn microseconds(interval: &str) -> Option<i64> {
     query::value(sql, &[interval.into()])
 }
 
+pub const IGNORE_REFERENCES: OptionDefinition = OptionDefinition {
+    name: "ignore_references",
+    accepts: "existing columns as schema.table.column, separated by commas and quoted as in SQL",
+    default: None,
+    description: "The columns without a foreign key that revert_changes does not treat as references, although their names suggest one.",
+    applies: is_log,
+    parse: name_list::normalize,
+    changed: require_ignored_columns,
+};
+
+fn require_ignored_columns(log: Oid, former: Option<&str>) {
+    name_list::require_objects(
+        log,
+        &IGNORE_REFERENCES,
+        former,
+        name_list::is_existing_column,
+    );
+}
+
 pub const COMPACT_SEALS: OptionDefinition = OptionDefinition {
     name: super::COMPACT_SEALS,
     accepts: "on or off",
@@ -94,7 +112,7 @@ pub fn refusal_of_compact_seals() -> Option<ErrorReport> {
         .then(|| error::audit::compact_seals_with_old_sessions(&sessions.join(", ")))
 }
 
-pub const OPTIONS: [OptionDefinition; 8] = [
+pub const OPTIONS: [OptionDefinition; 9] = [
     OptionDefinition {
         name: LANES,
         accepts: "a whole number from 1 to 64",
@@ -143,6 +161,7 @@ pub const OPTIONS: [OptionDefinition; 8] = [
     accepted::OPTION,
     COMPACT_SEALS,
     ERASE_AFTER,
+    IGNORE_REFERENCES,
 ];
 
 fn is_log(table: Oid) -> bool {
