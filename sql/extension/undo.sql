@@ -22,17 +22,23 @@ $$Reverts a request or a transaction, keeps all later changes, and reports what 
 It decides each value alone, and each key of a `jsonb` object. A column that ends in `id` stays together with the columns that
 begin with the same word. An UPDATE omits only the columns of a constraint that it would violate. A restored row gets NULL for
 a missing parent only under ON DELETE SET NULL. If a row is not removed or not restored, neither are its children.
+A column without a foreign key counts as one if its name or its type column suggests a table, the log shows that the reference
+was written or its parent deleted since the request began, and the log's option `ignore_references` does not list it.
+A warning reports each such column that makes something stay.
 A partial revert raises a warning. Privileges, rollups, bookkeeping columns and the other warnings are as in `undo_transaction`.
 
 Arguments:
 - target: The table that the request was about. If none of a transaction's changes to it can be reverted, the whole
   transaction stays, and the same holds for the whole call. If rows were inserted or deleted there, only these count. Its inserted
-  rows and their descendants are removed even if another parent of theirs stays, such as a tag. Pass the audit log to disable
+  rows and their descendants are removed even if another parent of theirs stays, such as a tag or a parent page. Pass the audit log to disable
   these rules.
-- entry: An `entry` of `audit_feed` or `audit_history`, which selects its transaction. Pass either `entry` or `context`.
+- entry: An `entry` of `audit_feed` or `audit_history`, which selects its transaction, or a list such as `'{7,8,12}'`, whose
+  transactions are reverted as one request. Pass either `entry` or `context`.
 - context: A value of `community_core.audit_context`. Its transactions are reverted in all tables of the log, newest first.
 - dry_run: If true, the call writes, rolls back, and returns the same result as a real call. It needs no confirmation.
+  If nothing is left to revert, it raises the real call's error as a warning.
 - confirm: Must contain each value of the result's column `confirm_with`. An item that is not needed is ignored.
+  An item such as `set null pages.updated_by_id` treats that key as ON DELETE SET NULL, also in a dry run.
 
 Returns: For each changed row and transaction, a line for each reason why something stays, and a line for what is written. What
 stays comes first. `action` is `restore`, `remove` or `update`, and `columns` lists the columns that the line is about.
@@ -46,7 +52,9 @@ Errors:
 - 22001: An argument is too long.
 - 22004: `target`, `dry_run`, `confirm` or one of its elements is NULL.
 - 22023: The call has both `entry` and `context`, or neither. The entry or context is unknown, or the request did not change
-  `target`. An item of `confirm` is not a confirmation.
+  `target`. A list of entries is empty or malformed. An item of `confirm` is not a confirmation, or its column is no nullable key.
+- 23514: The restored rows would violate a CHECK constraint on a rollup.
+- 40001: A concurrent transaction has erased an entry of the request. Repeat the call.
 - 42501: The caller lacks a privilege, or row-level security hides an entry or a row of the request.
 - 55000: A confirmation is missing. Something stays, and nothing else is left to revert. The context shares a transaction with
   another context. A consent would be restored, and the caller does not own its table, or a rollup or trigger restores it. The
@@ -70,7 +78,8 @@ nothing. Its writes are audited, so an undo can be undone. Their context is `und
 set one. To preview an undo, roll it back. If later changes conflict with it, the error lists them, and `revert_changes` can
 revert the other changes.
 
-Rollups and generated columns are recomputed, and identity keys get their former values. Bookkeeping columns, such as
+Rollups and generated columns are recomputed, and identity keys get their former values. A rollup that a CHECK constraint reads
+is applied once, after all writes. Bookkeeping columns, such as
 `updated_at` and `lock_version`, never cause a conflict, and each UPDATE increases `lock_version`. In a restored row, a column that was added since gets the value that
 its migration gave to the other rows. The rows of a deleted and erased person are excluded, as are the rows that reference them.
 
@@ -90,6 +99,7 @@ Errors:
 - 22004: A required argument is NULL.
 - 22023: The table is not audited, or has no such entry.
 - 23502: A deleted row has no value for a NOT NULL column. Any other constraint raises its usual error.
+- 40001: A concurrent transaction has erased one of the entries. Repeat the call.
 - 42501: The caller lacks a privilege, or row-level security hides an entry or a row of the transaction.
 - 54000: The undo would need more than 4 GB of memory.
 - 55000: A column to write has changed since, a primary key is in use, newer rows reference a row to delete, or a trigger
@@ -217,6 +227,7 @@ Errors:
 - 22023: The table is not audited, the key is invalid, the entry belongs to another row, or the row did not exist `before` it.
   `overrides` is not an object, or specifies a column of the key or one that the database computes.
 - 23502: A deleted row has no value for a NOT NULL column. Any other constraint raises its usual error.
+- 40001: A concurrent transaction has erased one of the entries. Repeat the call.
 - 42501: The caller lacks a privilege, or row-level security hides the row or one of its entries.
 - 42703: `overrides` specifies an unknown column.
 - 55000: The version was erased, belongs to another row of a person whose erasure is waiting, precedes unaudited changes, or lacks a required value. A trigger changed a written value. The

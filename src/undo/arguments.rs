@@ -20,9 +20,14 @@ use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 use std::rc::Rc;
 
+/// Begins an item of `confirm` such as `set null pages.updated_by_id`.
+pub const SET_NULL: &str = "set null ";
+
 #[derive(Clone, Copy)]
 pub enum UndoSelection<'a> {
     Entry(&'a str),
+    /// An array of entries as text, such as `{7,8,12}`. Only a revert accepts it.
+    Entries(&'a str),
     Context(&'a str),
 }
 
@@ -33,6 +38,14 @@ impl<'a> UndoSelection<'a> {
             (Some(entry), None) => UndoSelection::Entry(entry),
             (None, Some(context)) if !context.is_empty() => UndoSelection::Context(context),
             _ => error::raise(errors::entry_or_context(function)),
+        }
+    }
+
+    /// Reads an entry that begins with a brace as a list of entries.
+    pub fn allowing_list(self) -> Self {
+        match self {
+            UndoSelection::Entry(list) if list.starts_with('{') => UndoSelection::Entries(list),
+            other => other,
         }
     }
 }
@@ -56,10 +69,12 @@ pub struct UndoRequest<'a> {
     pub selection: UndoSelection<'a>,
     pub keep_later: &'a [String],
     pub skip: &'a [String],
+    /// The argument `confirm` of a revert.
+    pub confirm: &'a [String],
     pub mode: UndoMode,
 }
 
-/// The arguments `keep_later` and `skip`, resolved to schema-qualified tables.
+/// The arguments `keep_later`, `skip` and `confirm`, resolved to schema-qualified tables.
 pub struct UndoArguments {
     pub log: Oid,
     /// The entries of deleted people that count as erased for this request.
@@ -74,6 +89,8 @@ pub struct UndoArguments {
     pub skip: Vec<RelationName>,
     /// The items of `skip` that are no tables, such as `check of 11 consents`.
     pub confirmations: Vec<String>,
+    /// The tables and columns of the items `set null table.column` in `confirm`.
+    pub set_null: Vec<(Oid, String)>,
     target: Oid,
 }
 
@@ -100,8 +117,17 @@ impl UndoArguments {
             keep_rows: Vec::new(),
             skip: Vec::new(),
             confirmations: Vec::new(),
+            set_null: Vec::new(),
             target,
         };
+
+        let confirmed = request.confirm.iter();
+        for name in confirmed.filter_map(|item| item.strip_prefix(SET_NULL)) {
+            let Some((table, column)) = arguments.table_names().column(name) else {
+                error::raise(errors::no_nullable_key(name));
+            };
+            arguments.set_null.push((table.oid, column));
+        }
 
         if !keep_later.is_empty() || !skip.is_empty() {
             let names = arguments.table_names();

@@ -13,16 +13,16 @@ use super::checking::staying::StayingRows;
 use super::checking::trees::ChangedTrees;
 use super::checking::violations::{self, DeferredViolations};
 use super::decisions::Decisions;
-use super::guards;
 use super::outcome::UndoneRow;
 use super::reading::activity::LogActivity;
 use super::reading::responsible::ResponsibleEntries;
-use super::reading::{already_undone, entries, log_tables};
+use super::reading::{already_undone, entries, entry_list, log_tables, used_entries};
 use super::revert::overview::RequestOverview;
 use super::revert::repeated_changes::WrittenRows;
 use super::revert::target_rule;
 use super::transaction::{GroupedEntries, Undo};
 use super::writing::writer::{self, UndoWriter};
+use super::{assumed, guards};
 use crate::engines::audit::Source;
 use crate::engines::audit::layout::EntryLayout;
 use crate::error::{self, undo as errors};
@@ -102,19 +102,17 @@ impl<'a> SelectedTransactions<'a> {
         let is_revert = request.mode == UndoMode::Revert;
         let (layout, entry_ids, context) = match request.selection {
             UndoSelection::Entry(entry) => {
-                let table = if is_revert {
-                    guards::table_of_log(request.target)
-                } else {
-                    request.target
+                let context = format!("undo of entry {entry}");
+                (layout_of(request), vec![entry.to_owned()], context)
+            }
+            UndoSelection::Entries(list) => {
+                let layout = layout_of(request);
+                let entry_ids = entry_list::last_entries(&layout, list);
+                let context = match &entry_ids[..] {
+                    [last, .., first] => format!("undo of entries {first} to {last}"),
+                    single => format!("undo of entry {}", single.concat()),
                 };
-                let (log, recording) = guards::open_log(table);
-                let layout = entries::layout(log, &recording);
-                entries::require_columns(&layout);
-                (
-                    layout,
-                    vec![entry.to_owned()],
-                    format!("undo of entry {entry}"),
-                )
+                (layout, entry_ids, context)
             }
             UndoSelection::Context(context) => {
                 let layout = layout_with_context(request.target);
@@ -154,6 +152,12 @@ impl<'a> SelectedTransactions<'a> {
             written: WrittenRows::default(),
         };
 
+        writer.set_null.clone_from(&arguments.set_null);
+        if let Some(overview) = &self.overview {
+            writer.assumed_keys = overview.assumed.foreign_keys(&arguments.set_null);
+        }
+
+        let mut used_ids = Vec::new();
         for (position, entry) in self.entry_ids.iter().enumerate() {
             attempt.decisions.begin_transaction(position, count);
             let mut conflicts = Conflicts::default();
@@ -166,6 +170,12 @@ impl<'a> SelectedTransactions<'a> {
                 &writer.sent,
             );
             if let Some((undo, entries)) = found {
+                // All rows of a bulk entry have its id.
+                for own in entries.values() {
+                    let distinct = own.chunk_by(|one, next| one.id == next.id);
+                    used_ids.extend(distinct.map(|same| same[0].id.clone()));
+                }
+
                 let began = transaction::clock();
                 writer.begin(&undo.changed_tables(&entries));
                 writer::in_context(&self.context, || {
@@ -175,8 +185,24 @@ impl<'a> SelectedTransactions<'a> {
             }
         }
 
-        attempt.finish(writer)
+        let result = attempt.finish(writer);
+        if !staying.needs_repeat && !used_ids.is_empty() {
+            used_entries::lock(layout, &used_ids);
+        }
+        result
     }
+}
+
+/// Returns the log's columns for an undo by entry.
+fn layout_of(request: &UndoRequest) -> EntryLayout {
+    let table = match request.mode {
+        UndoMode::Revert => guards::table_of_log(request.target),
+        UndoMode::Transaction | UndoMode::Changes => request.target,
+    };
+    let (log, recording) = guards::open_log(table);
+    let layout = entries::layout(log, &recording);
+    entries::require_columns(&layout);
+    layout
 }
 
 /// Returns the log's columns for an undo by context. Raises an error unless all audited tables
@@ -244,6 +270,9 @@ impl UndoAttempt<'_> {
         self.derived.before_writes(writer);
         let consents = ConsentCheck::before_writes(writer);
         let order = self.deferred.write(writer, violations, arguments);
+        for (row, stay) in writer.over_limit.drain(..) {
+            decisions.staying.add_values(row, stay);
+        }
         self.consents.extend(consents.changes(writer, undo.time));
         self.activity.add_undone(&undo.transaction, undo.time);
 
@@ -295,6 +324,7 @@ impl UndoAttempt<'_> {
         }
 
         let rows = self.decisions.rows;
+        assumed::warn(arguments.log, &rows, &writer.sent);
         let stays = rows.iter().flat_map(|row| &row.stays);
         UndoResult {
             responsible: ResponsibleEntries::find(stays, &self.activity),

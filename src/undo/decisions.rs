@@ -7,6 +7,7 @@
 //! audit log, so the affected rows stay in every call.
 
 use super::arguments::{UndoArguments, UndoMode, UndoRequest, UndoSelection};
+use super::assumed::evidence::Evidence;
 use super::checking::conflicts::Conflicts;
 use super::checking::deleted::DeletedRows;
 use super::checking::erased::{self, RowCount};
@@ -27,6 +28,7 @@ use super::transaction::{GroupedEntries, PlannedTable, Undo};
 use super::warnings::SentWarnings;
 use super::writing::writer::UndoWriter;
 use crate::engines::audit::Operation;
+use crate::engines::audit::entry::EntryOrigin;
 use crate::error::{self, undo as errors};
 use pgrx::pg_sys::panic::ErrorReport;
 use std::collections::HashSet;
@@ -36,6 +38,8 @@ pub struct Decisions<'a> {
     arguments: &'a UndoArguments,
     /// Only a revert has it.
     overview: Option<&'a RequestOverview>,
+    /// In a revert, the references without a constraint that the log proves.
+    evidence: Option<&'a Evidence>,
     /// The number of newer transactions that the call has undone.
     position: usize,
     /// The call has older transactions left to undo after the current one.
@@ -71,6 +75,7 @@ impl<'a> Decisions<'a> {
             request,
             arguments,
             overview,
+            evidence: None,
             position: 0,
             has_older: false,
             staying,
@@ -115,7 +120,10 @@ impl<'a> Decisions<'a> {
         // Keep later values before excluding the rows that reference erased people. If
         // `posts.editor_id` may stay or be NULL, a post can be restored without its erased editor.
         if let Some(overview) = self.overview {
-            self.leave_for_revert(undo, writer, overview);
+            // Search the log once the first rows are locked. Their locks may have waited for a
+            // comment that updated a post's counter.
+            self.evidence = Some(overview.assumed.evidence(undo.layout, overview));
+            self.leave_for_revert(undo, &planned, writer, overview);
             self.keep_later_values(undo, &planned, writer, overview);
         } else {
             self.apply_keep_later(undo, &planned, writer);
@@ -184,6 +192,7 @@ impl<'a> Decisions<'a> {
     fn leave_for_revert(
         &mut self,
         undo: &Undo,
+        planned: &[PlannedTable],
         writer: &mut UndoWriter,
         overview: &RequestOverview,
     ) {
@@ -195,7 +204,10 @@ impl<'a> Decisions<'a> {
         }
 
         let stay = Stay::new(StayReason::AlreadyReverted);
-        for write in self.reverted.take(writer, overview, self.position) {
+        for write in self
+            .reverted
+            .take(undo, planned, writer, overview, self.position)
+        {
             self.rows.push(UndoneRow::staying(writer, &write, &stay));
         }
 
@@ -241,10 +253,14 @@ impl<'a> Decisions<'a> {
     }
 
     fn clear_interim_references(&mut self, undo: &Undo, writer: &mut UndoWriter) {
-        if self.has_older
-            && let UndoSelection::Context(context) = self.request.selection
-        {
-            self.interim.clear(undo, writer, context);
+        let is_of_request = |origin: &EntryOrigin| match self.request.selection {
+            UndoSelection::Context(context) => origin.context.as_deref() == Some(context),
+            UndoSelection::Entry(_) | UndoSelection::Entries(_) => self
+                .overview
+                .is_some_and(|overview| overview.position_of(origin).is_some()),
+        };
+        if self.has_older {
+            self.interim.clear(undo, writer, &is_of_request);
         }
     }
 
@@ -338,7 +354,8 @@ impl<'a> Decisions<'a> {
         }
 
         let mut has_omitted = false;
-        for key in writer.keys.iter().filter(|key| key.child_target.is_some()) {
+        let keys = writer.keys.iter().chain(&writer.assumed_keys);
+        for key in keys.filter(|key| key.child_target.is_some()) {
             for write in &mut writer.writes {
                 if let Some(stay) = self.staying.unrestored_parent(key, write) {
                     has_omitted |=
@@ -360,6 +377,10 @@ impl<'a> Decisions<'a> {
             let mut has_omitted = false;
             if conflicts.is_empty() && !conflicts.has_staying() {
                 has_omitted = self.avoid_violations(writer);
+                if let Some(evidence) = self.evidence {
+                    let referenced = evidence.referenced_rows(writer, self.position, self.staying);
+                    self.staying.add(referenced);
+                }
             }
             self.staying.add(conflicts.take_staying());
             if !self.leave_known_rows(writer) && !has_omitted {

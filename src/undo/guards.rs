@@ -40,6 +40,14 @@ pub fn has_privilege(table: Oid, privileges: &str) -> bool {
     query::is_true(sql, &[table.into(), privileges.into()])
 }
 
+/// Raises 42501 if the caller may neither read nor write any part of the table.
+pub fn require_any_privilege(table: Oid) {
+    let sql = "SELECT has_any_column_privilege($1, 'SELECT, INSERT, UPDATE') OR has_table_privilege($1, 'DELETE')";
+    if !query::is_true(sql, &[table.into()]) {
+        error::raise(errors::inaccessible_table(&table_name(table)));
+    }
+}
+
 /// Checks whether the table stores people, like `auth.users`, so that deleting a row erases that
 /// person's data.
 pub fn has_people(attachments: &[store::Attachment], table: Oid) -> bool {

@@ -17,11 +17,13 @@
 //! confirmation for restored consents and for broken trees, and returns each row's [`outcome`].
 //!
 //! In `undo_transaction` nothing may stay, and in `undo_changes` only what `keep_later` specifies.
-//! `revert_changes` keeps every later change, with the additional steps in [`revert`].
+//! `revert_changes` keeps every later change, with the additional steps in [`revert`], and also
+//! respects the references without a constraint that [`assumed`] finds.
 //!
 //! `restore_row` plans its single write from the row's history, and shares the last three steps.
 
 mod arguments;
+mod assumed;
 mod call;
 mod checking;
 mod decisions;
@@ -39,7 +41,7 @@ mod writing;
 
 use crate::error::required;
 use crate::pg::arguments::Regclass;
-use crate::pg::limited::{MB, NameList, Short};
+use crate::pg::limited::{Long, MB, NameList, Short};
 use crate::pg::query::Snapshot;
 use crate::pg::rows::changed_rows::RowSide;
 use crate::pg::rows::jsonb_argument::JsonbArgument;
@@ -69,6 +71,7 @@ fn undo_transaction(
         selection: UndoSelection::Entry(&entry),
         keep_later: &[],
         skip: &[],
+        confirm: &[],
         mode: UndoMode::Transaction,
     };
     let rows = undo(&request).rows.into_iter();
@@ -100,6 +103,7 @@ fn undo_changes(
         selection: UndoSelection::of("undo_changes", entry.as_deref(), context.as_deref()),
         keep_later: &required(keep_later, "keep_later").0,
         skip: &required(skip, "skip").0,
+        confirm: &[],
         mode: UndoMode::Changes,
     };
     let rows = undo(&request).rows.into_iter();
@@ -112,7 +116,7 @@ fn undo_changes(
 #[pg_extern]
 fn revert_changes(
     target: Option<Regclass>,
-    entry: default!(Option<Short>, "NULL"),
+    entry: default!(Option<Long>, "NULL"),
     context: default!(Option<Short>, "NULL"),
     dry_run: default!(Option<bool>, "false"),
     confirm: default!(Option<NameList>, "'{}'"),
@@ -133,18 +137,19 @@ fn revert_changes(
     let _snapshot = Snapshot::PerQuery.enter();
     let request = UndoRequest {
         target: required(target, "target").oid(),
-        selection: UndoSelection::of("revert_changes", entry.as_deref(), context.as_deref()),
+        selection: UndoSelection::of("revert_changes", entry.as_deref(), context.as_deref())
+            .allowing_list(),
         keep_later: &[],
         skip: &[],
+        confirm: &required(confirm, "confirm").0,
         mode: UndoMode::Revert,
     };
-    let confirmed = required(confirm, "confirm").0;
-    revert::require_known_confirmations(&confirmed);
+    revert::require_known_confirmations(request.confirm);
 
     let lines = if required(dry_run, "dry_run") {
         revert::preview(&request)
     } else {
-        revert::revert(&request, &confirmed)
+        revert::revert(&request)
     };
     TableIterator::new(lines.into_iter().map(|line| {
         let later = line.later.as_deref();

@@ -14,7 +14,7 @@ use super::planning::comparison::has_value;
 use super::planning::target::{UndoTarget, WritePurpose};
 use super::planning::write::{self, UndoWrite};
 use super::reading::packed_row::PackedRow;
-use super::reading::{entries, waiting_entries};
+use super::reading::{entries, used_entries, waiting_entries};
 use super::writing::bookkeeping::{self, next_bookkeeping_values};
 use super::writing::writer::{self, UndoWriter};
 use super::{guards, warnings};
@@ -120,7 +120,12 @@ pub fn restore(request: &RestoreRequest) -> String {
         if live.is_some() {
             warnings::of_secrets(&writer.sent, target, &overrides);
         }
-        readable_row(target, &key)
+        let row = readable_row(target, &key);
+
+        let changes = audited_row.changes().into_iter();
+        let used_ids: Vec<_> = changes.map(|entry| entry.id).collect();
+        used_entries::lock(&audited_row.reader.layout, &used_ids);
+        row
     })
 }
 

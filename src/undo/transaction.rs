@@ -9,7 +9,7 @@ use super::checking::keyless;
 use super::planning::plan::{self, ErasedRow};
 use super::planning::target::UndoTarget;
 use super::planning::write::{self, UndoWrite};
-use super::reading::entries::{self, LoggedTransaction, UndoEntry};
+use super::reading::entries::{self, LogPosition, LoggedTransaction, UndoEntry};
 use super::reading::later_entries::LaterEntries;
 use super::reading::packed_row::PackedRow;
 use super::reading::{already_undone, log_tables};
@@ -43,6 +43,7 @@ pub struct Undo<'a> {
     named: Option<String>,
     /// The time of the transaction's earliest entry.
     pub time: Option<i64>,
+    pub start: LogPosition,
 }
 
 /// The entries of a transaction, by the index of their table in `Undo::tables`.
@@ -139,6 +140,8 @@ impl<'a> Undo<'a> {
         let tables = log_tables::all(log);
         let times = entries.iter().map(|one| one.origin.time);
         let time = times.fold(named.origin.time, Ord::min);
+        let positions = entries.iter().map(|one| LogPosition::of(layout, one));
+        let start = positions.fold(LogPosition::of(layout, &named), LogPosition::earliest);
         for one in &tables {
             let fits = one
                 .recording
@@ -168,6 +171,7 @@ impl<'a> Undo<'a> {
             unaudited,
             named: (is_callers_entry && !is_revert).then_some(named.id),
             time,
+            start,
         };
         Some((undo, grouped))
     }
@@ -226,6 +230,7 @@ impl<'a> Undo<'a> {
             }
 
             target.set_conversions(table.timeline().conversions_since(first));
+            target.last_change = last;
             target.set_keep_later(&arguments.keep_later);
             target.keeps_rows = arguments.keep_rows.contains(&target.table.name);
             target.keeps_deletions =

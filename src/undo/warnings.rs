@@ -160,8 +160,8 @@ pub fn of_uncommitted(
 
 /// Warns about each written column whose values may have lost a detail in the log's `jsonb`: the
 /// formatting of `json`, the difference between JSON null and SQL NULL, or array subscripts. The
-/// last is reported only if a sampled row has subscripts that do not start at 1. Also warns about
-/// an `oid`, because the log does not store the large object that it may reference.
+/// last two are reported only if a sampled row has JSON null, or subscripts that do not start at 1.
+/// Also warns about an `oid`, because the log does not store the large object that it may reference.
 pub fn of_values(sent: &SentWarnings, target: &UndoTarget, writes: &[UndoWrite]) {
     for (name, column) in target
         .columns
@@ -176,25 +176,33 @@ pub fn of_values(sent: &SentWarnings, target: &UndoTarget, writes: &[UndoWrite])
         if is_oid && values().any(|value| value != "null") {
             sent.warn_once(errors::large_object(&target.name, name));
         }
-        if column.is_json() && column.is_nullable && values().any(|value| value == "null") {
+        if column.is_json()
+            && column.is_nullable
+            && values().any(|value| value == "null")
+            && has_sample_like(target, &column.image.quoted, "null")
+        {
             sent.warn_once(errors::unknown_null(&target.name, name));
         }
         if values().any(|value| column.has_array(value))
-            && has_other_subscripts(target, &column.image.quoted)
+            && has_sample_like(target, &column.image.quoted, OTHER_SUBSCRIPTS)
         {
             sent.warn_once(errors::unknown_bounds(&target.name, name));
         }
     }
 }
 
-/// Checks whether a sample of 100 current rows has an array whose subscripts do not start at 1. The
-/// log does not store subscripts.
-fn has_other_subscripts(target: &UndoTarget, column: &str) -> bool {
+/// Matches the text of an array whose subscripts do not start at 1, such as `[0:1]={7,8}`.
+const OTHER_SUBSCRIPTS: &str = "%[%:%]={%";
+
+/// Checks whether the column's text matches a LIKE `pattern` in a sample of 100 current rows.
+fn has_sample_like(target: &UndoTarget, column: &str, pattern: &str) -> bool {
     let sql = format!(
-        "SELECT true FROM (SELECT {column}::text COLLATE \"C\" FROM {} LIMIT 100) r (value) WHERE value LIKE '%[%:%]={{%' LIMIT 1",
+        "SELECT true FROM (SELECT {column}::text COLLATE \"C\" FROM {} LIMIT 100) r (value) WHERE value LIKE $1 LIMIT 1",
         target.name
     );
-    owner_rights::as_owner(target.table.owner, || query::values::<bool>(&sql, &[])) == [true]
+    owner_rights::as_owner(target.table.owner, || {
+        query::is_true(&sql, &[pattern.into()])
+    })
 }
 
 /// Warns about each audit log other than `own` that the undone transaction also wrote to, unless

@@ -18,6 +18,7 @@ FROM refusal(undo(skip => '{check of 4 consents}'));
 SELECT test.fails(undo(skip => '{check of all consents}'), '42P01');
 SET ROLE authenticated;
 SELECT test.equal(ARRAY[state, detail], '{55000, ""}', 'another role gets no offer') FROM refusal(undo(skip => '{check of 6 consents}'));
+SELECT test.fails(undo(), '55000', 'Ask the owner of public.members');
 RESET ROLE;
 SELECT split_part(hint, 'run: ', 2) AS undo FROM refusal(undo()) \gset
 \set said `psql -XAtqc :'undo' 2>&1`

@@ -145,6 +145,20 @@ pub fn during(engine: &'static str, tables: &[Oid], work: impl FnOnce()) {
     tables.iter().for_each(|table| remove(engine, *table, None));
 }
 
+/// Runs `work` as if one UPDATE were writing all `tables` from its start to its end. The feature
+/// then buffers the changes of the statements in `work`, and the caller must have them applied.
+pub fn as_one_statement<T>(engine: &'static str, tables: &[Oid], work: impl FnOnce() -> T) -> T {
+    let statement = Some((pg_sys::InvalidOid, pg_sys::TRIGGER_EVENT_UPDATE));
+    for table in tables {
+        push(engine, *table, statement);
+    }
+    let result = work();
+    for table in tables {
+        remove(engine, *table, statement);
+    }
+    result
+}
+
 pub fn is_open(engine: &str, table: Oid) -> bool {
     any(engine, table, |_| true)
 }

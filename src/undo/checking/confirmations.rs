@@ -75,7 +75,9 @@ pub fn require(needed: Vec<Confirmation>, request: &UndoRequest, arguments: &Und
     skip.push(missing.item());
 
     let selection = match request.selection {
-        UndoSelection::Entry(entry) => format!("entry => {}", quote_literal(entry)),
+        UndoSelection::Entry(entry) | UndoSelection::Entries(entry) => {
+            format!("entry => {}", quote_literal(entry))
+        }
         UndoSelection::Context(context) => format!("context => {}", quote_literal(context)),
     };
     let hint = format!(

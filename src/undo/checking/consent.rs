@@ -13,7 +13,7 @@ use crate::undo::planning::target::UndoTarget;
 use crate::undo::planning::write::{UndoWrite, by_table};
 use crate::undo::reading::packed_row::PackedRow;
 use crate::undo::writing::writer::UndoWriter;
-use pgrx::pg_sys::Oid;
+use pgrx::pg_sys::{Oid, panic::ErrorReport};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::rc::Rc;
@@ -93,7 +93,8 @@ impl ConsentCheck {
 
     /// Raises 55000 if a person consents now who did not before the writes.
     pub fn refuse_restored(&self, writer: &UndoWriter) {
-        self.refuse_others(writer, &self.consents(writer), &BTreeSet::new());
+        let after = self.consents(writer);
+        self.refuse_others(writer, &after, &BTreeSet::new(), errors::consent);
     }
 
     fn refuse_others(
@@ -101,14 +102,12 @@ impl ConsentCheck {
         writer: &UndoWriter,
         after: &BTreeMap<Consent, usize>,
         allowed: &BTreeSet<Consent>,
+        report: fn(&str, &str) -> ErrorReport,
     ) {
         let is_refused = |one| !self.before.contains_key(one) && !allowed.contains(one);
         let refused = after.iter().filter(|(one, _)| is_refused(*one));
         if let Some((consent, index)) = refused.min_by_key(|(_, index)| **index) {
-            error::raise(errors::consent(
-                &writer.targets[*index].name,
-                &consent.action,
-            ));
+            error::raise(report(&writer.targets[*index].name, &consent.action));
         }
     }
 
@@ -119,6 +118,7 @@ impl ConsentCheck {
         let new_matches = &unwritten_matches(writer) - &self.matches_before;
         let mut changes = Vec::new();
         let mut explained = BTreeSet::new();
+        let mut confirmable = BTreeSet::new();
         for source in &writer.consent_sources {
             let rule = &source.rule;
             let target = &writer.targets[source.target];
@@ -141,8 +141,9 @@ impl ConsentCheck {
                     continue;
                 };
                 if is_owner {
-                    explained.extend(consents);
+                    confirmable.extend(rule.consents_of(&key));
                 }
+                explained.extend(consents);
 
                 let mut columns = rule.inputs.clone();
                 columns.retain(|name| write.columns.contains(name));
@@ -166,7 +167,8 @@ impl ConsentCheck {
                 changes.push(change);
             }
         }
-        self.refuse_others(writer, &after, &explained);
+        self.refuse_others(writer, &after, &explained, errors::consent);
+        self.refuse_others(writer, &after, &confirmable, errors::consent_needs_owner);
         changes
     }
 

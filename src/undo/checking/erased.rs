@@ -131,6 +131,9 @@ pub fn parent_of<'a>(
     key: &TargetForeignKey,
     value: impl Fn(&str) -> Option<&'a str>,
 ) -> Option<PackedRow> {
+    if let Some(assumed) = &key.assumed {
+        return assumed.parent_of(value);
+    }
     let known = |name: &str| value(name).filter(|value| *value != "null" && !has_pseudonym(value));
     let pairs = key.parent_columns.iter().zip(&key.child_columns);
     pairs

@@ -8,6 +8,7 @@
 use super::conflicts::Conflicts;
 use super::orphans::{self, Orphan};
 use super::staying::StayingRows;
+use crate::engines::audit::entry::EntryOrigin;
 use crate::engines::audit::{Operation, key};
 use crate::pg::catalog::triggers;
 use crate::undo::arguments::UndoArguments;
@@ -38,9 +39,14 @@ pub struct InterimReferences(HashMap<UndoRowId, Vec<ClearedColumn>>);
 
 impl InterimReferences {
     /// Makes each planned UPDATE write NULL instead of a reference to a row that the request
-    /// `context` inserted, and that was deleted since, if [`can_clear`] allows it. The INSERT must
-    /// be logged with its key, which a bulk entry (one log row for many rows) lacks.
-    pub fn clear(&mut self, undo: &Undo, writer: &mut UndoWriter, context: &str) {
+    /// inserted, and that was deleted since, if [`can_clear`] allows it. The INSERT must be logged
+    /// with its key, which a bulk entry (one log row for many rows) lacks.
+    pub fn clear(
+        &mut self,
+        undo: &Undo,
+        writer: &mut UndoWriter,
+        is_of_request: &dyn Fn(&EntryOrigin) -> bool,
+    ) {
         for orphan in orphans::find(writer, &writer.writes, undo.layout.log.table) {
             let write = &writer.writes[orphan.write];
             let target = &writer.targets[write.table];
@@ -48,7 +54,7 @@ impl InterimReferences {
                 continue;
             };
             if !can_clear(writer, write, name)
-                || !is_parent_inserted_by(context, undo, write, &orphan)
+                || !is_parent_inserted_by(is_of_request, undo, write, &orphan)
             {
                 continue;
             }
@@ -135,7 +141,12 @@ fn can_clear(writer: &UndoWriter, write: &UndoWrite, column: &String) -> bool {
         && !triggers::has_application_trigger(&target.relatives, TRIGGER_TYPE_UPDATE)
 }
 
-fn is_parent_inserted_by(context: &str, undo: &Undo, write: &UndoWrite, orphan: &Orphan) -> bool {
+fn is_parent_inserted_by(
+    is_of_request: &dyn Fn(&EntryOrigin) -> bool,
+    undo: &Undo,
+    write: &UndoWrite,
+    orphan: &Orphan,
+) -> bool {
     let parent = undo.tables.iter().find(|one| one.includes(orphan.parent));
     let (Some(parent), Some(value)) = (parent, write.wanted.get(&orphan.columns[0])) else {
         return false;
@@ -151,7 +162,7 @@ fn is_parent_inserted_by(context: &str, undo: &Undo, write: &UndoWrite, orphan: 
         &mut |entry| {
             is_inserted |= entry.operation == Operation::Insert
                 && entry.key.as_ref() == Some(&key)
-                && entry.origin.context.as_deref() == Some(context);
+                && is_of_request(&entry.origin);
         },
     );
     is_inserted

@@ -26,6 +26,9 @@ use pgrx::pg_sys::{self, panic::ErrorReport};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
+/// How often the rows are locked before the call gives up on one that is constantly replaced.
+const MOST_LOCK_ROUNDS: usize = 100;
+
 /// Locks the rows to update or delete, and stores their values in `UndoWrite::live`. Also reads the
 /// `constrained` columns, which foreign keys, unique indexes and consents use.
 pub fn lock(target: &UndoTarget, writes: &mut [UndoWrite], constrained: &[String]) {
@@ -109,16 +112,30 @@ pub fn lock_visible(
     columns: &[String],
     lock: &str,
 ) -> Vec<Option<PackedRow>> {
-    let rows = target.rows(keys, columns, lock);
-    for (index, is_visible) in target.visible(keys).into_iter().enumerate() {
-        if rows[index].is_some() && !is_visible {
-            error::raise(errors::hidden_row(
-                &target.name,
-                &target.key_text(keys[index]),
-            ));
+    let mut rows = vec![None; keys.len()];
+    let mut unlocked: Vec<_> = (0..keys.len()).collect();
+    for _ in 0..MOST_LOCK_ROUNDS {
+        let own: Vec<_> = unlocked.iter().map(|index| keys[*index]).collect();
+        let locked = target.rows(&own, columns, lock);
+        let found = locked.into_iter().zip(target.visible(&own));
+
+        for (index, (row, is_visible)) in std::mem::take(&mut unlocked).into_iter().zip(found) {
+            match (row, is_visible) {
+                (Some(_), false) => {
+                    let key = target.key_text(keys[index]);
+                    error::raise(errors::hidden_row(&target.name, &key))
+                }
+                // The lock has waited for a transaction that deleted the row and inserted it again,
+                // and the locking query's snapshot was too old to see the new row.
+                (None, true) => unlocked.push(index),
+                (row, _) => rows[index] = row,
+            }
+        }
+        if unlocked.is_empty() {
+            return rows;
         }
     }
-    rows
+    error::raise(errors::replaced_rows(&target.name))
 }
 
 /// Checks whether an UPDATE would only set columns like `updated_at` or `lock_version`, in a row

@@ -101,25 +101,26 @@ pub fn missing_parent(key: &TargetForeignKey, write: &UndoWrite) -> Stay {
         row,
         columns: key.parent_columns.clone(),
     };
-    Stay::caused_by(StayReason::ParentMissing, cause)
+    Stay::caused_by(StayReason::ParentMissing, cause).through(key)
 }
 
 /// Returns each foreign key of a written table, with that table, if a lookup of the logged values
 /// can tell whether it will hold.
 pub fn checked_keys(writer: &UndoWriter) -> impl Iterator<Item = (&TargetForeignKey, &UndoTarget)> {
-    writer.keys.iter().filter_map(|key| {
+    writer.all_keys().filter_map(|key| {
         let target = &writer.targets[key.child_target?];
         let is_converted = key
             .child_columns
             .iter()
             .any(|name| target.is_converted(name));
-        let is_plain = key.constraint.is_enforced && !key.constraint.is_temporal;
+        let is_plain =
+            key.assumed.is_some() || key.constraint.is_enforced && !key.constraint.is_temporal;
         (is_plain && !is_converted).then_some((key, target))
     })
 }
 
 /// Returns the values that `children` will reference through `key`, and that neither exist nor are
-/// restored by one of the `planned` writes.
+/// restored by one of the `planned` writes. For an assumed key, the log must show their deletion.
 pub fn missing_parents<'a>(
     key: &TargetForeignKey,
     children: impl Iterator<Item = &'a UndoWrite>,
@@ -128,6 +129,9 @@ pub fn missing_parents<'a>(
     let mut needed: HashSet<_> = children
         .filter_map(|write| new_parent(key, write))
         .collect();
+    if let Some(assumed) = &key.assumed {
+        needed.retain(|parent| assumed.is_parent_deleted(parent));
+    }
     if needed.is_empty() {
         return needed;
     }

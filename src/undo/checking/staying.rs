@@ -117,6 +117,10 @@ impl StayingRows {
         !self.values.is_empty() || !self.json_keys.is_empty()
     }
 
+    pub fn has_row(&self, row: &UndoRowId) -> bool {
+        self.rows.contains_key(row)
+    }
+
     pub fn has_row_of(&self, table: Oid) -> bool {
         self.rows.keys().any(|row| row.table == table)
     }
@@ -169,8 +173,7 @@ impl StayingRows {
         }
 
         let mut keys = writer
-            .keys
-            .iter()
+            .all_keys()
             .filter(|key| key.child_target == Some(write.table));
         if write.operation == Operation::Delete {
             return keys.find_map(|key| self.undeleted_parent(key, target, write));
@@ -189,7 +192,7 @@ impl StayingRows {
         let parent = (key.constraint.referenced, values);
         let causes = self.undeleted.get(&parent)?;
         let follows = self.family.follows(&target.id_of(&write.expected), &parent);
-        follows.then(|| Stay::sharing(StayReason::WithParent, causes.clone()))
+        follows.then(|| Stay::sharing(StayReason::WithParent, causes.clone()).through(key))
     }
 
     /// Returns a stay for the columns of `key`, if `write` would make them reference a row that is
@@ -200,7 +203,8 @@ impl StayingRows {
         }
         let parent = (key.constraint.referenced, new_parent(key, write)?);
         let causes = self.unrestored.get(&parent)?.clone();
-        Some(Stay::sharing(StayReason::WithParent, causes).of_columns(key.child_columns.clone()))
+        let stay = Stay::sharing(StayReason::WithParent, causes).through(key);
+        Some(stay.of_columns(key.child_columns.clone()))
     }
 
     /// Records that `write` does not run, so that the writes which depend on it do not run either.
@@ -213,7 +217,7 @@ impl StayingRows {
             Operation::Delete => &mut self.undeleted,
             _ => &mut self.unrestored,
         };
-        for key in &writer.keys {
+        for key in writer.all_keys() {
             if key.parent_target == Some(write.table) && write.changes(&key.parent_columns) {
                 let values = write.live.with(write.row()).project(&key.parent_columns);
                 let parent = (key.constraint.referenced, target.stable_values(&values));

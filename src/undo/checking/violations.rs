@@ -79,10 +79,11 @@ pub fn find(writer: &UndoWriter) -> Vec<UndoViolation> {
         }
     }
 
+    let limits = writer.limits.affected_by(&writer.targets, &writer.writes);
     let mut first = 0;
     for (table, own) in by_table(&writer.writes) {
         if writer.targets[table].is_reverted() {
-            for (index, stay) in checks::violations(&writer.targets[table], own) {
+            for (index, stay) in checks::violations(&writer.targets[table], own, &limits) {
                 add(first + index, stay, "it violates a constraint".to_owned());
             }
         }

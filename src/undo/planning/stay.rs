@@ -5,7 +5,9 @@
 //! responsible entry in the audit log.
 
 use super::target::UndoTarget;
+use crate::undo::assumed::columns::AssumedReference;
 use crate::undo::reading::packed_row::PackedRow;
+use crate::undo::writing::constraints::TargetForeignKey;
 use pgrx::pg_sys::Oid;
 use rustc_hash::FxHashSet;
 use std::rc::Rc;
@@ -95,6 +97,8 @@ pub struct Stay {
     /// The columns that stay. Empty if a row is not restored or not removed.
     pub columns: Vec<String>,
     pub causes: StayCauses,
+    /// The references without a constraint on which the reason depends, for a warning.
+    pub assumed: Vec<Rc<AssumedReference>>,
 }
 
 impl Stay {
@@ -112,7 +116,15 @@ impl Stay {
             reason,
             columns: Vec::new(),
             causes,
+            assumed: Vec::new(),
         }
+    }
+
+    /// Records the key on which the reason depends, if that key is only assumed.
+    pub fn through(mut self, key: &TargetForeignKey) -> Stay {
+        self.assumed
+            .extend(key.assumed.iter().map(|one| one.reference.clone()));
+        self
     }
 
     pub fn of_columns(&self, columns: Vec<String>) -> Stay {
@@ -120,6 +132,7 @@ impl Stay {
             reason: self.reason,
             columns,
             causes: self.causes.clone(),
+            assumed: self.assumed.clone(),
         }
     }
 

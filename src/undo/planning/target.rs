@@ -17,6 +17,7 @@ use crate::pg::catalog::{self, column_value, columns, lookup, operators, quote_i
 use crate::pg::query::{self, Record, Snapshot, Unpinned};
 use crate::pg::role_switch::RoleSwitch;
 use crate::text::secret::words;
+use crate::undo::guards;
 use crate::undo::reading::packed_row::PackedRow;
 use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::pg_sys::{Oid, TSVECTOROID};
@@ -70,6 +71,8 @@ pub struct UndoTarget {
     pub keeps_rows: bool,
     /// The sets of columns that a revert keeps together, such as `subject_id` and `subject_type`.
     pub groups: Vec<Vec<String>>,
+    /// The time of the undone transaction's last entry for the table, in microseconds.
+    pub last_change: Option<i64>,
 }
 
 impl UndoTarget {
@@ -119,6 +122,7 @@ impl UndoTarget {
             keeps_deletions: false,
             keeps_rows: false,
             groups: Vec::new(),
+            last_change: None,
             key,
             relatives,
             table,
@@ -402,6 +406,11 @@ impl UndoTarget {
         lock: &str,
         read: &mut dyn FnMut(usize, PackedRow),
     ) {
+        // The rows are locked as the owner, so any reader of the log could otherwise block them.
+        if !lock.is_empty() && !keys.is_empty() {
+            guards::require_any_privilege(self.table.oid);
+        }
+
         let key: Vec<_> = self
             .key
             .iter()

@@ -24,6 +24,7 @@ use crate::text::template;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{Oid, TransactionId};
 use std::collections::{HashMap, HashSet};
+use std::rc::Rc;
 
 pub type UndoEntry = LogEntry<PackedRow>;
 
@@ -42,6 +43,31 @@ impl EntryPosition {
             moment: entry.moment,
             id_length: entry.id.len(),
             id: entry.id.clone(),
+        }
+    }
+}
+
+/// The place in the log at which a transaction or a request begins.
+#[derive(Clone, Copy)]
+pub struct LogPosition {
+    /// The lowest id of its entries, if the log's ids are integers.
+    id: Option<i64>,
+    time: Option<i64>,
+}
+
+impl LogPosition {
+    pub fn of(layout: &EntryLayout, entry: &UndoEntry) -> LogPosition {
+        let is_numbered = layout.log.key_type() == KeyType::Integer;
+        LogPosition {
+            id: entry.id.parse().ok().filter(|_| is_numbered),
+            time: entry.origin.time,
+        }
+    }
+
+    pub fn earliest(self, other: LogPosition) -> LogPosition {
+        LogPosition {
+            id: self.id.min(other.id),
+            time: self.time.min(other.time),
         }
     }
 }
@@ -125,6 +151,10 @@ SELECT <facts>, <old>, <new> FROM ONLY <log> l WHERE <key> = ANY ($1) AND <opera
 const OF_ROWS: &str = "
 SELECT <facts>, r.before, r.after FROM ONLY <log> l <join_rows>
 WHERE (<key> = ANY ($1) OR <had_key> OR <lacks_key>) AND (greatest(<happened_at>, <time>) >= $2) IS NOT FALSE AND ";
+
+const SINCE: &str = "
+SELECT <facts>, r.before, r.after FROM ONLY <log> l <join_rows>
+WHERE <is_later> AND ($3 IS NULL OR <operation>::text = $3) AND ";
 
 const HAS_TRANSACTION: &str = "
 SELECT true FROM ONLY <log> l WHERE <time> = $1 AND coalesce(<transaction>::text = $2, true) LIMIT 1";
@@ -215,27 +245,37 @@ pub fn is_change(entry: &UndoEntry) -> bool {
     entry.origin.word.as_deref() == Some(entry.operation.name())
 }
 
-/// Returns the id of the last entry of each transaction of a context, newest first. Of two
-/// transactions that changed one row, the second had to wait for the commit of the first, so it has
-/// the later last entry, unless the log can be sorted only by the start times of transactions.
+/// Returns the id of the last entry of each transaction of a context, newest first.
 pub fn of_context(layout: &EntryLayout, context: &str) -> Vec<String> {
     let arguments = [DatumWithOid::from(Utf8(context.to_owned()))];
-    let query = format!("SELECT <facts>, NULL, NULL {OF_CONTEXT} ORDER BY <order>");
+    let ids = last_of_each_transaction(layout, OF_CONTEXT, &arguments);
+    if ids.is_empty() {
+        error::raise(errors::unknown_context(&layout.log.name(), context));
+    }
+    let count = format!("SELECT pg_catalog.count(*) {OF_CONTEXT}");
+    require_visible(layout, &count, &arguments, "context");
+    ids
+}
+
+/// Returns the id of each transaction's last entry among those of `selection`, a query's FROM and
+/// WHERE clauses, newest first. Of two transactions that changed one row, the second had to wait
+/// for the commit of the first, so it has the later last entry, unless the log can be sorted only
+/// by the start times of transactions.
+pub fn last_of_each_transaction(
+    layout: &EntryLayout,
+    selection: &str,
+    arguments: &[DatumWithOid],
+) -> Vec<String> {
+    let query = format!("SELECT <facts>, NULL, NULL {selection} ORDER BY <order>");
     let mut latest = HashMap::new();
     let mut position = 0_usize;
-    query::for_each(Unpinned(&sql(layout, &query)), &arguments, |row| {
+    query::for_each(Unpinned(&sql(layout, &query)), arguments, |row| {
         let entry = LogEntry::read(layout, row, PackedRow::parse);
         position += 1;
         if is_change(&entry) {
             latest.insert(LoggedTransaction::of(&entry.origin), (position, entry.id));
         }
     });
-
-    if latest.is_empty() {
-        error::raise(errors::unknown_context(&layout.log.name(), context));
-    }
-    let count = format!("SELECT pg_catalog.count(*) {OF_CONTEXT}");
-    require_visible(layout, &count, &arguments, "context");
 
     let mut latest: Vec<_> = latest.into_values().collect();
     latest.sort();
@@ -365,13 +405,65 @@ pub fn each_of_table(
     });
 }
 
+/// Calls `take` for each changed row of the `tables` from `start` on, oldest first, with its table
+/// and with the current column names. `operation` can select one kind of change.
+pub fn each_since(
+    layout: &EntryLayout,
+    tables: &[Rc<ListedTable>],
+    start: LogPosition,
+    operation: Option<Operation>,
+    take: &mut dyn FnMut(&ListedTable, UndoEntry),
+) {
+    if tables.is_empty() {
+        return;
+    }
+    // Prefer the ids, which have an index. An index on the start of the transactions would miss a
+    // long one that began earlier.
+    let is_later = match start.id {
+        Some(_) => "<entry_id> >= $1",
+        None => "(greatest(<happened_at>, <time>) >= $2) IS NOT FALSE",
+    };
+    let aliases: Vec<_> = tables.iter().flat_map(|one| one.aliases.clone()).collect();
+    let query = [
+        sql(layout, &SINCE.replace("<is_later>", is_later)),
+        layout.is_named(&aliases),
+        sql(layout, " ORDER BY <order>"),
+    ];
+
+    let arguments = [
+        start.id.into(),
+        timestamp(start.time).into(),
+        operation.map(Operation::name).into(),
+    ];
+    // Build the timelines first, because the query can use parallel workers.
+    for table in tables {
+        table.timeline();
+    }
+    layout.log.owner_switch().run(|| {
+        query::for_each(&query.concat(), &arguments, |row| {
+            let mut entry = LogEntry::read(layout, row, PackedRow::parse);
+            let table = tables
+                .iter()
+                .find(|one| entry.origin.among(&one.aliases).is_some());
+            if let Some(table) = table.filter(|one| !one.timeline().has_former_key(entry.moment))
+                && is_change(&entry)
+            {
+                let moment = entry.moment.unwrap_or(i64::MAX);
+                [entry.old, entry.new] =
+                    table.change_with_current_names([entry.old, entry.new], moment);
+                take(table, entry);
+            }
+        })
+    });
+}
+
 pub fn has_transaction(layout: &EntryLayout, name: &LoggedTransaction) -> bool {
     let arguments = [timestamp(name.start).into(), name.id.as_str().into()];
     let find = || query::values::<bool>(&layout.sql(HAS_TRANSACTION), &arguments);
     layout.is_dated_by_start && layout.log.owner_switch().run(find) == [true]
 }
 
-fn read(layout: &EntryLayout, statement: &str, arguments: &[DatumWithOid]) -> Vec<UndoEntry> {
+pub fn read(layout: &EntryLayout, statement: &str, arguments: &[DatumWithOid]) -> Vec<UndoEntry> {
     let mut entries = Vec::<UndoEntry>::new();
     query::for_each(Unpinned(&sql(layout, statement)), arguments, |row| {
         let mut entry = LogEntry::read(layout, row, PackedRow::parse);

@@ -5,7 +5,7 @@
 //! concerns the columns that the undone transaction left unchanged, but that stay together with
 //! one that it changed.
 
-use super::entries::{self, LoggedTransaction};
+use super::entries::{self, EntryPosition, LoggedTransaction, UndoEntry};
 use super::packed_row::PackedRow;
 use crate::engines::audit::Operation;
 use crate::engines::audit::layout::EntryLayout;
@@ -81,6 +81,33 @@ impl LaterEntries<'_> {
             );
         }
         rows
+    }
+
+    /// Returns the values with which later transactions last inserted the rows with these `keys`,
+    /// by key as text.
+    pub fn inserted_rows(&self, keys: &HashSet<String>) -> HashMap<String, PackedRow> {
+        let mut inserts = Vec::new();
+        let mut add = |entry: UndoEntry| {
+            let position = EntryPosition::of(&entry);
+            let is_own = LoggedTransaction::of(&entry.origin).as_ref() == Some(self.transaction);
+            if let (false, Operation::Insert, Some(new)) = (is_own, entry.operation, entry.new) {
+                let moment = entry.moment.unwrap_or(self.first);
+                let row = self.table.with_current_names(new, moment);
+                let key = self.target.key_text(&row);
+                if keys.contains(&key) {
+                    inserts.push((position, key, row));
+                }
+            }
+        };
+        if !keys.is_empty() {
+            entries::each_of_rows(self.layout, self.table, keys, Some(self.first), &mut add);
+        }
+
+        inserts.sort();
+        inserts
+            .into_iter()
+            .map(|(_, key, row)| (key, row))
+            .collect()
     }
 
     /// Returns the row key and the column name of each value that other transactions have changed

@@ -5,12 +5,15 @@
 //! column names. [`later_entries`] searches for the changes of other transactions, and
 //! [`responsible`] finds the entries that a revert reports as being in its way.
 //! [`waiting_entries`] finds those that count as erased, because their person was deleted.
+//! At the end of a call, [`used_entries`] detects a concurrent erasure.
 
 pub mod activity;
 pub mod already_undone;
 pub mod entries;
+pub mod entry_list;
 pub mod later_entries;
 pub mod log_tables;
 pub mod packed_row;
 pub mod responsible;
+pub mod used_entries;
 pub mod waiting_entries;

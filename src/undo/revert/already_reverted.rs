@@ -3,13 +3,16 @@
 //!
 //! A *write* is the INSERT, UPDATE or DELETE that reverts one row, and the row's *original* is its
 //! state before the request. If a first call restored an idea but not its link to a deleted tag,
-//! the second must not take the restored idea for another row that has taken its key.
+//! the second must not take the restored idea for another row that has taken its key. A restored
+//! row is recognized by the values of its last INSERT, because it may have been edited since.
 
 use super::overview::RequestOverview;
 use crate::engines::audit::{Operation, has_pseudonym};
 use crate::undo::planning::target::UndoTarget;
 use crate::undo::planning::write::{UndoWrite, by_table};
+use crate::undo::reading::later_entries::LaterEntries;
 use crate::undo::reading::packed_row::PackedRow;
+use crate::undo::transaction::{PlannedTable, Undo};
 use crate::undo::writing::writer::UndoWriter;
 use std::collections::HashSet;
 
@@ -31,13 +34,16 @@ impl RevertedRows {
     /// deleted ones marked. `position` is the number of newer transactions in the request.
     pub fn take(
         &mut self,
+        undo: &Undo,
+        planned: &[PlannedTable],
         writer: &mut UndoWriter,
         overview: &RequestOverview,
         position: usize,
     ) -> Vec<UndoWrite> {
         let mut states = Vec::new();
-        for (_, own) in by_table(&writer.writes) {
-            states.extend(self.states(writer, own, overview, position));
+        for (index, own) in by_table(&writer.writes) {
+            let later = undo.later_entries(&planned[index], &writer.targets[index]);
+            states.extend(self.states(writer, &later, own, overview, position));
         }
 
         let mut reverted = Vec::new();
@@ -58,11 +64,12 @@ impl RevertedRows {
     fn states(
         &mut self,
         writer: &UndoWriter,
+        later: &LaterEntries,
         writes: &[UndoWrite],
         overview: &RequestOverview,
         position: usize,
     ) -> Vec<RowState> {
-        let target = &writer.targets[writes[0].table];
+        let target = later.target;
         let mut states = Vec::new();
         let mut to_look_up = Vec::new();
         for (index, write) in writes.iter().enumerate() {
@@ -95,6 +102,7 @@ impl RevertedRows {
         });
         let keys: Vec<_> = to_look_up.iter().map(|(_, original)| *original).collect();
         let columns: Vec<_> = target.columns.keys().cloned().collect();
+        let mut differing = Vec::new();
         target.each_image(&keys, &columns, "FOR NO KEY UPDATE", &mut |found, live| {
             let (index, original) = to_look_up[found];
             let write = &writes[index];
@@ -102,9 +110,26 @@ impl RevertedRows {
                 self.0.extend(overview.row_number(position, target, write));
                 states[index] = RowState::Reverted;
             } else if write.operation == Operation::Insert {
-                states[index] = state_of_reinserted(writer, write, live);
+                differing.push((index, original, live));
             }
         });
+
+        let keys = differing.iter().map(|(.., live)| target.key_text(live));
+        let inserted = later.inserted_rows(&keys.collect());
+        for (index, original, live) in differing {
+            let write = &writes[index];
+            // A column that was added after the INSERT is in none of its values.
+            let first_version = match inserted.get(&target.key_text(&live)) {
+                Some(values) => write.wanted.with(values),
+                None => live.clone(),
+            };
+            if differences(target, original, &first_version).is_empty() {
+                self.0.extend(overview.row_number(position, target, write));
+                states[index] = RowState::Reverted;
+            } else {
+                states[index] = state_of_reinserted(writer, write, &first_version, live);
+            }
+        }
         states
     }
 }
@@ -120,21 +145,32 @@ fn may_exist_as_original(target: &UndoTarget, write: &UndoWrite) -> bool {
     is_candidate && !write.is_deleted_since && !target.key.is_empty()
 }
 
-/// Compares the `live` row with the one that an INSERT would write. That can differ from the
-/// original, if an older transaction of the request has also changed the row.
-fn state_of_reinserted(writer: &UndoWriter, write: &UndoWrite, live: PackedRow) -> RowState {
+/// Compares the `first_version` of the `live` row with the one that an INSERT would write. That can
+/// differ from the original, if an older transaction of the request has also changed the row.
+fn state_of_reinserted(
+    writer: &UndoWriter,
+    write: &UndoWrite,
+    first_version: &PackedRow,
+    live: PackedRow,
+) -> RowState {
     let target = &writer.targets[write.table];
-    let different = differences(target, &write.wanted, &live);
-    if different.is_empty() {
+    if differences(target, &write.wanted, &live).is_empty() {
         return RowState::Reverted;
     }
 
+    let mut different = differences(target, &write.wanted, first_version);
     let is_nulled = |name: &String| {
-        live.get(name) == Some("null") && writer.is_nulled_with_parent(write.table, name)
+        first_version.get(name) == Some("null") && writer.is_nulled_with_parent(write.table, name)
     };
     if !different.iter().all(is_nulled) {
         return RowState::NotReverted;
     }
+    // A reference that somebody has set since is a later change.
+    different.retain(|name| live.get(name) == Some("null"));
+    if different.is_empty() {
+        return RowState::Reverted;
+    }
+
     let columns = [target.key.clone(), different].concat();
     let mut update = UndoWrite::new(
         write.table,

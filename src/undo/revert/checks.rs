@@ -12,6 +12,8 @@ use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::undo::planning::stay::{Stay, StayCause, StayReason};
 use crate::undo::planning::target::UndoTarget;
 use crate::undo::planning::write::UndoWrite;
+use crate::undo::writing::rollup_limits::AffectedLimits;
+use pgrx::pg_sys::Oid;
 
 /// Omits the constraints that use the whole row or a system column. `conenforced` exists only
 /// since PostgreSQL 18.
@@ -19,16 +21,21 @@ const CHECKS: &str = "
 SELECT pg_get_expr(conbin, conrelid), conkey, convalidated FROM pg_constraint c
 WHERE conrelid = $1 AND contype = 'c' AND 0 < ALL (conkey) AND to_jsonb(c) ->> 'conenforced' IS DISTINCT FROM 'false'";
 
-struct CheckConstraint {
+#[derive(PartialEq)]
+pub struct CheckConstraint {
     condition: String,
-    columns: Vec<String>,
+    pub columns: Vec<String>,
     /// If not, a row can violate the constraint already, and then every UPDATE of it fails.
     is_validated: bool,
 }
 
 /// Returns the index of each violating write among one table's `writes`, with the constraint's
-/// columns.
-pub fn violations(target: &UndoTarget, writes: &[UndoWrite]) -> Vec<(usize, Stay)> {
+/// columns. Whether an UPDATE violates one of the `limits` shows only once its rollups are applied.
+pub fn violations(
+    target: &UndoTarget,
+    writes: &[UndoWrite],
+    limits: &AffectedLimits,
+) -> Vec<(usize, Stay)> {
     let mut found = Vec::new();
     if writes
         .iter()
@@ -36,40 +43,52 @@ pub fn violations(target: &UndoTarget, writes: &[UndoWrite]) -> Vec<(usize, Stay
     {
         return found;
     }
-    let mut add = |index: usize, columns: &[String]| {
-        let cause = StayCause::of(target, writes[index].row(), columns);
-        let stay = Stay::caused_by(StayReason::CheckViolated, cause);
-        found.push((index, stay.of_columns(columns.to_vec())));
-    };
 
     // In a NOT NULL column of a JSON type, a logged `null` is JSON's null.
     for (name, column) in &target.columns {
         if !column.is_nullable && !column.is_json() && !column.is_computed() {
             for (index, write) in writes.iter().enumerate() {
                 if write.wanted.get(name) == Some("null") {
-                    add(index, std::slice::from_ref(name));
+                    found.push((index, violated(target, write, std::slice::from_ref(name))));
                 }
             }
         }
     }
 
-    let table = target.table.oid;
-    let checks = Snapshot::Latest.run(|| {
-        query::rows(CHECKS, &[table.into()], |row| CheckConstraint {
-            condition: row.required(1),
-            columns: lookup::column_names(table, &row.required::<Vec<i16>>(2)),
-            is_validated: row.required(3),
-        })
-    });
-    for check in checks {
-        for index in check.violators(target, writes) {
-            add(index, &check.columns);
+    for check in CheckConstraint::all(target.table.oid) {
+        let mut own = check.violations(target, writes);
+        if limits.includes(target, &check) {
+            own.retain(|(index, _)| writes[*index].operation != Operation::Update);
         }
+        found.extend(own);
     }
     found
 }
 
+fn violated(target: &UndoTarget, write: &UndoWrite, columns: &[String]) -> Stay {
+    let cause = StayCause::of(target, write.row(), columns);
+    Stay::caused_by(StayReason::CheckViolated, cause).of_columns(columns.to_vec())
+}
+
 impl CheckConstraint {
+    pub fn all(table: Oid) -> Vec<CheckConstraint> {
+        Snapshot::Latest.run(|| {
+            query::rows(CHECKS, &[table.into()], |row| CheckConstraint {
+                condition: row.required(1),
+                columns: lookup::column_names(table, &row.required::<Vec<i16>>(2)),
+                is_validated: row.required(3),
+            })
+        })
+    }
+
+    /// Returns the index of each write that violates this constraint, with its columns.
+    pub fn violations(&self, target: &UndoTarget, writes: &[UndoWrite]) -> Vec<(usize, Stay)> {
+        let indexes = self.violators(target, writes).into_iter();
+        indexes
+            .map(|index| (index, violated(target, &writes[index], &self.columns)))
+            .collect()
+    }
+
     /// Returns the indexes of the violating writes. If a value is not known in advance, as in a
     /// generated column, or if the condition fails, the real write decides.
     fn violators(&self, target: &UndoTarget, writes: &[UndoWrite]) -> Vec<usize> {
@@ -106,7 +125,10 @@ impl CheckConstraint {
             .collect();
         target.each_image(&keys, columns, "", &mut |place, live| {
             indexes.push(updates[place]);
-            rows.push(target.encode(&live.with(&writes[updates[place]].wanted), columns));
+            // `wanted` can have the logged value of a rollup, which the UPDATE does not write.
+            let write = &writes[updates[place]];
+            let row = live.with(&write.wanted.project(&write.columns));
+            rows.push(target.encode(&row, columns));
         });
         if rows.is_empty() {
             return Vec::new();

@@ -23,7 +23,7 @@ pub mod overview;
 pub mod repeated_changes;
 pub mod target_rule;
 
-use super::arguments::UndoRequest;
+use super::arguments::{SET_NULL, UndoRequest};
 use super::call::{self, UndoResult};
 use super::outcome::{ChangeWeight, UndoneRow};
 use super::planning::stay::StayReason;
@@ -32,35 +32,35 @@ use crate::error::{self, undo as errors};
 use crate::pg::transaction::subtransaction::run_and_roll_back;
 use lines::{PARTIAL, RevertLine};
 use pgrx::PgLogLevel;
+use pgrx::pg_sys::panic::ErrorReport;
 use std::collections::BTreeSet;
 
-/// Returns what [`revert`] would return, and changes nothing.
+/// Returns what [`revert`] would return, and changes nothing. Warns if that call would fail
+/// whatever is confirmed.
 pub fn preview(request: &UndoRequest) -> Vec<RevertLine> {
-    lines::of(&run_and_roll_back(|| call::undo(request)))
+    let result = run_and_roll_back(|| call::undo(request));
+    let lines = lines::of(&result);
+    if let Some(report) = refusal(&result, &lines) {
+        report.report(PgLogLevel::WARNING);
+    }
+    lines
 }
 
-/// Raises 55000 if nothing can be reverted, or if `confirmed` lacks a needed confirmation.
-pub fn revert(request: &UndoRequest, confirmed: &[String]) -> Vec<RevertLine> {
+/// Raises 55000 if nothing can be reverted, or if `confirm` lacks a needed confirmation.
+pub fn revert(request: &UndoRequest) -> Vec<RevertLine> {
     let result = call::undo(request);
     let lines = lines::of(&result);
-    let mut detail = lines::summary(&lines);
-    let is_partial = result.rows.iter().any(UndoneRow::keeps_something);
-
-    let reverts_values = |row: &UndoneRow| row.is_written && row.weight > ChangeWeight::Touch;
-    if is_partial && !result.rows.iter().any(reverts_values) {
-        let report = if keeps_transaction(&result) {
-            errors::target_not_revertible(&result.log)
-        } else {
-            errors::nothing_revertible()
-        };
-        error::raise(report.set_detail(detail.join("\n")));
+    if let Some(report) = refusal(&result, &lines) {
+        error::raise(report);
     }
 
-    let needed: BTreeSet<_> = lines
+    let mut detail = lines::summary(&lines);
+    let is_partial = result.rows.iter().any(UndoneRow::keeps_something);
+    let mut needed: BTreeSet<_> = lines
         .iter()
         .filter_map(|line| line.confirm_with.as_ref())
         .collect();
-    if needed.iter().any(|item| !confirmed.contains(item)) {
+    if needed.iter().any(|item| !request.confirm.contains(item)) {
         if is_partial {
             detail.push(errors::PARTIAL_CAUTION.to_owned());
         }
@@ -73,6 +73,9 @@ pub fn revert(request: &UndoRequest, confirmed: &[String]) -> Vec<RevertLine> {
                 .iter()
                 .map(|one| one.explanation.clone()),
         );
+        // A call without the items `set null` would have another result than the one to confirm.
+        let passed = request.confirm.iter();
+        needed.extend(passed.filter(|item| item.starts_with(SET_NULL)));
         let report = errors::unconfirmed_revert(&text_array(needed));
         error::raise(report.set_detail(detail.join("\n")));
     }
@@ -84,13 +87,30 @@ pub fn revert(request: &UndoRequest, confirmed: &[String]) -> Vec<RevertLine> {
     lines
 }
 
-/// Raises 22023 for an item that has none of the forms of the column `confirm_with`.
+/// Returns the error for a revert in which something stays, and nothing else is left to revert.
+fn refusal(result: &UndoResult, lines: &[RevertLine]) -> Option<ErrorReport> {
+    let reverts_values = |row: &UndoneRow| row.is_written && row.weight > ChangeWeight::Touch;
+    let rows = &result.rows;
+    if !rows.iter().any(UndoneRow::keeps_something) || rows.iter().any(reverts_values) {
+        return None;
+    }
+
+    let report = if keeps_transaction(result) {
+        errors::target_not_revertible(&result.log)
+    } else {
+        errors::nothing_revertible()
+    };
+    Some(report.set_detail(lines::summary(lines).join("\n")))
+}
+
+/// Raises 22023 for an item that is neither `set null …` nor has a form of the column
+/// `confirm_with`.
 pub fn require_known_confirmations(items: &[String]) {
     for item in items {
         let is_known = match item.split_once(' ') {
             Some(("tree", _)) => true,
             Some((count, "consent" | "consents")) => count.parse::<u64>().is_ok(),
-            _ => item == PARTIAL,
+            _ => item == PARTIAL || item.starts_with(SET_NULL),
         };
         if !is_known {
             error::raise(errors::unknown_confirmation(item));

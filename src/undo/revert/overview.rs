@@ -6,15 +6,19 @@
 //! two transactions changed a price from 10 to 20 and then to 30, a current price of 10 means that
 //! both are already reverted.
 
+use crate::engines::audit::entry::EntryOrigin;
 use crate::engines::audit::layout::EntryLayout;
 use crate::engines::audit::{Operation, table_name};
 use crate::error::{self, undo as errors};
-use crate::pg::catalog::lookup;
+use crate::pg::catalog::{columns, lookup};
 use crate::undo::arguments::{UndoArguments, UndoRequest};
+use crate::undo::assumed::AssumedKeys;
 use crate::undo::checking::conflicts::Conflicts;
 use crate::undo::checking::erased::parent_of;
 use crate::undo::planning::target::{UndoRowId, UndoTarget};
 use crate::undo::planning::write::{UndoWrite, by_table};
+use crate::undo::reading::entries::LoggedTransaction;
+use crate::undo::reading::log_tables;
 use crate::undo::reading::packed_row::PackedRow;
 use crate::undo::transaction::Undo;
 use crate::undo::writing::writer::UndoWriter;
@@ -29,7 +33,10 @@ pub struct RequestOverview {
     /// `None` if the caller has passed the audit log.
     pub target: Option<Oid>,
     pub family: Rc<TargetFamily>,
+    pub assumed: AssumedKeys,
     originals: Originals,
+    /// The number of newer transactions for each transaction of the request.
+    positions: HashMap<LoggedTransaction, usize>,
 }
 
 impl RequestOverview {
@@ -45,6 +52,8 @@ impl RequestOverview {
         let mut changed = HashSet::new();
         let mut inserted = InsertedRows::default();
         let mut originals = Originals::default();
+        let mut positions = HashMap::new();
+        let mut assumed = AssumedKeys::new(layout.log.table, log_tables::all(&layout.log));
 
         // The revert itself plans each transaction again, and sends the warnings then.
         let mut writer = UndoWriter::default();
@@ -62,11 +71,13 @@ impl RequestOverview {
             let Some((undo, entries)) = found else {
                 continue;
             };
+            positions.insert(undo.transaction.clone(), position);
             let tables = undo.changed_tables(&entries);
             writer.begin(&tables);
             changed.extend(tables);
             undo.plan(&mut writer, entries, arguments);
 
+            assumed.add(&undo, &mut writer);
             if has_target {
                 inserted.add(&writer);
             }
@@ -86,12 +97,20 @@ impl RequestOverview {
                 &names,
             ));
         }
+        require_nullable_keys(&writer, &mut assumed, arguments);
         originals.forget_single_writes();
         RequestOverview {
             target,
             family: Rc::new(inserted.family_of(target)),
+            assumed,
             originals,
+            positions,
         }
+    }
+
+    /// Returns the number of newer transactions in the request, if an entry belongs to it.
+    pub fn position_of(&self, origin: &EntryOrigin) -> Option<usize> {
+        self.positions.get(&LoggedTransaction::of(origin)?).copied()
     }
 
     /// Returns the original of the write's row, or `None` if the request inserted the row. Unless
@@ -122,6 +141,27 @@ impl RequestOverview {
             return None;
         }
         by_write.get(&WriteId::of(position, target, write)).copied()
+    }
+}
+
+/// Raises 22023 if an item `set null` of the argument `confirm` is no nullable key.
+fn require_nullable_keys(
+    writer: &UndoWriter,
+    assumed: &mut AssumedKeys,
+    arguments: &UndoArguments,
+) {
+    for (table, name) in &arguments.set_null {
+        let mut keys = writer.keys.iter();
+        let is_key = keys
+            .any(|key| key.constraint.table == *table && key.child_columns.contains(name))
+            || assumed
+                .references_of(*table, writer)
+                .iter()
+                .any(|one| one.columns.contains(name));
+        if !is_key || columns::named(*table, name).is_none_or(|column| column.refuses_null()) {
+            let column = format!("{}.{name}", table_name(*table));
+            error::raise(errors::no_nullable_key(&column));
+        }
     }
 }
 
@@ -208,6 +248,7 @@ impl Originals {
 /// The rows that the request inserted into the target, and their inserted descendants.
 #[derive(Default)]
 pub struct TargetFamily {
+    target: Option<Oid>,
     rows: HashSet<UndoRowId>,
     keys: HashSet<ParentKey>,
 }
@@ -215,9 +256,10 @@ pub struct TargetFamily {
 impl TargetFamily {
     /// Checks whether an inserted row must stay if its inserted `parent` does. An imported
     /// question's link to a tag stays with the question, but not with the tag, or one reused tag
-    /// would keep the whole import.
+    /// would keep the whole import. A row of the target stays with no parent, or a comment on one
+    /// imported page would keep its ancestors, and with them all other pages.
     pub fn follows(&self, row: &UndoRowId, parent: &ParentKey) -> bool {
-        !self.rows.contains(row) || self.keys.contains(parent)
+        Some(row.table) != self.target && (!self.rows.contains(row) || self.keys.contains(parent))
     }
 }
 
@@ -233,7 +275,7 @@ impl InsertedRows {
     fn add(&mut self, writer: &UndoWriter) {
         for (index, own) in by_table(&writer.writes) {
             let target = &writer.targets[index];
-            let keys = writer.keys.iter();
+            let keys = writer.all_keys();
             let outgoing: Vec<_> = keys
                 .clone()
                 .filter(|key| target.relatives.contains(&key.constraint.table))
@@ -264,7 +306,10 @@ impl InsertedRows {
     }
 
     fn family_of(mut self, target: Option<Oid>) -> TargetFamily {
-        let mut family = TargetFamily::default();
+        let mut family = TargetFamily {
+            target,
+            ..TargetFamily::default()
+        };
         let mut pending: Vec<_> = (0..self.rows.len())
             .filter(|index| Some(self.rows[*index].0.table) == target)
             .collect();

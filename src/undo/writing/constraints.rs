@@ -11,6 +11,7 @@ use crate::pg::catalog::{self};
 use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use crate::undo::assumed::AssumedKey;
 use crate::undo::planning::target::UndoTarget;
 use crate::undo::planning::write::UndoWrite;
 use crate::undo::reading::packed_row::PackedRow;
@@ -27,6 +28,9 @@ pub struct TargetForeignKey {
     pub parent_columns: Vec<String>,
     /// The child's columns that ON DELETE SET NULL clears. Empty for any other action.
     pub nulled_columns: Vec<String>,
+    /// Is set if the reference has no constraint. `child_columns` then has the id, and the type of
+    /// a polymorphic key.
+    pub assumed: Option<AssumedKey>,
 }
 
 const NULLED_COLUMNS: &str = "
@@ -47,6 +51,7 @@ pub fn foreign_keys() -> Vec<TargetForeignKey> {
         nulled_columns: nulled.get(&key.oid).map_or_else(Vec::new, |numbers| {
             catalog::lookup::column_names(key.table, numbers)
         }),
+        assumed: None,
         constraint: key,
     })
     .collect()
@@ -70,6 +75,15 @@ fn values<'a>(write: &'a UndoWrite, columns: &[String]) -> [Option<Vec<&'a str>>
 }
 
 impl TargetForeignKey {
+    /// Treats those of the `columns` that belong to this key as if it had ON DELETE SET NULL.
+    pub fn add_nulled_columns(&mut self, columns: &[(Oid, String)]) {
+        for (table, name) in columns {
+            if *table == self.constraint.table && self.child_columns.contains(name) {
+                self.nulled_columns.push(name.clone());
+            }
+        }
+    }
+
     /// Adds edges so that a parent key is written before the rows that will reference it, and
     /// removed after those that referenced it. If ON UPDATE CASCADE will revert a child's columns,
     /// adds them to the child's `cascaded`.

@@ -29,12 +29,14 @@ pub struct UndoCommand<'a> {
 /// Runs the writes in an order that satisfies the dependencies in `edges`, and returns their
 /// indexes in that order. `late` has the indexes of the `targets` to write last within each
 /// operation, such as `swipes`, whose trigger would recreate `matches` before they are restored.
+/// Only the writes whose index `is_due` accepts are run.
 pub fn apply(
     targets: &[UndoTarget],
     writes: &[UndoWrite],
     edges: &[Edge],
     indexes: &[UniqueIndex],
     late: &[usize],
+    is_due: impl Fn(usize) -> bool,
 ) -> Vec<usize> {
     let parking_values = |position: usize| {
         parking_values(&targets[writes[position].table], &writes[position], indexes)
@@ -62,6 +64,7 @@ pub fn apply(
         };
 
         match step {
+            UndoStep::Park(position) if !is_due(position) => (),
             UndoStep::Park(position) => {
                 let values = parking_values(position);
                 run(&[UndoCommand {
@@ -72,7 +75,10 @@ pub fn apply(
                 }]);
                 parked.insert(position, values);
             }
-            UndoStep::Write(parts) => {
+            UndoStep::Write(mut parts) => {
+                for positions in &mut parts {
+                    positions.retain(|position| is_due(*position));
+                }
                 let command = |positions: &Vec<usize>| {
                     let first = &writes[*positions.first()?];
                     let columns = first.written();

@@ -5,6 +5,7 @@
 //! configured on a table, such as a rollup (a counter cache or another stored aggregate).
 
 use super::constraints::{self, TargetForeignKey, UniqueIndex};
+use super::rollup_limits::RollupLimits;
 use super::statements;
 use crate::attachment::feature::{ConsentRule, DerivedData};
 use crate::attachment::store::{self, Attachment};
@@ -21,7 +22,8 @@ use crate::undo::checking::conflicts::Conflicts;
 use crate::undo::checking::{keyless, live_rows, new_children};
 use crate::undo::guards;
 use crate::undo::planning::consent_source::{self, ConsentSource};
-use crate::undo::planning::target::UndoTarget;
+use crate::undo::planning::stay::Stay;
+use crate::undo::planning::target::{UndoRowId, UndoTarget};
 use crate::undo::planning::write::{UndoWrite, by_table};
 use crate::undo::warnings;
 use crate::undo::warnings::SentWarnings;
@@ -48,6 +50,9 @@ pub struct UndoWriter {
     /// All foreign keys of the database. [`UndoWriter::lock`] stores in each which targets it
     /// connects.
     pub keys: Vec<TargetForeignKey>,
+    /// The references without a constraint that a revert respects. They do not affect the order of
+    /// the writes, nor which rows count as erased.
+    pub assumed_keys: Vec<TargetForeignKey>,
     /// The unique indexes and exclusion constraints of the current targets.
     pub indexes: Vec<UniqueIndex>,
     /// Caches each table's unique indexes for a call that undoes several transactions.
@@ -58,6 +63,12 @@ pub struct UndoWriter {
     pub consent_sources: Vec<ConsentSource>,
     /// Caches each table's consent rules for a call that undoes several transactions.
     consent_rules_by_table: HashMap<Oid, Vec<Rc<ConsentRule>>>,
+    pub limits: RollupLimits,
+    /// The values that a revert has not written after all, because they would violate a CHECK
+    /// together with the new value of a rollup. The revert must start again, and keep them.
+    pub over_limit: Vec<(UndoRowId, Stay)>,
+    /// The columns that the argument `confirm` of a revert treats as ON DELETE SET NULL.
+    pub set_null: Vec<(Oid, String)>,
     pub sent: SentWarnings,
 }
 
@@ -74,9 +85,14 @@ pub fn in_context<T>(context: &str, work: impl FnOnce() -> T) -> T {
 }
 
 impl UndoWriter {
+    /// Returns the foreign keys, followed by the assumed keys.
+    pub fn all_keys(&self) -> impl Iterator<Item = &TargetForeignKey> + Clone {
+        self.keys.iter().chain(&self.assumed_keys)
+    }
+
     /// Checks whether ON DELETE SET NULL clears this column of `targets[table]`.
     pub fn is_nulled_with_parent(&self, table: usize, name: &String) -> bool {
-        let mut keys = self.keys.iter();
+        let mut keys = self.all_keys();
         keys.any(|key| key.child_target == Some(table) && key.nulled_columns.contains(name))
     }
 
@@ -101,6 +117,9 @@ impl UndoWriter {
                 .flat_map(|one| one.spec.derived_data(&one.table))
                 .collect();
             self.keys = Snapshot::Latest.run(constraints::foreign_keys);
+            for key in &mut self.keys {
+                key.add_nulled_columns(&self.set_null);
+            }
         }
     }
 
@@ -110,7 +129,7 @@ impl UndoWriter {
             let mut targets = self.targets.iter();
             targets.position(|target| target.relatives.contains(&table))
         };
-        for key in &mut self.keys {
+        for key in self.keys.iter_mut().chain(&mut self.assumed_keys) {
             key.child_target = target_of(key.constraint.table);
             key.parent_target = target_of(key.constraint.referenced);
         }
@@ -122,6 +141,8 @@ impl UndoWriter {
                 index.table = table;
                 self.indexes.push(index);
             }
+
+            self.limits.add(target, &self.attachments);
 
             let read = || consent_source::rules_of(target, &self.attachments);
             let known = self.consent_rules_by_table.entry(target.table.oid);
@@ -135,14 +156,9 @@ impl UndoWriter {
 
         for own in self.writes.chunk_by_mut(|a, b| a.table == b.table) {
             let table = own[0].table;
-            let children = self
-                .keys
-                .iter()
-                .filter(|key| key.child_target == Some(table));
-            let parents = self
-                .keys
-                .iter()
-                .filter(|key| key.parent_target == Some(table));
+            let keys = self.keys.iter().chain(&self.assumed_keys);
+            let children = keys.clone().filter(|key| key.child_target == Some(table));
+            let parents = keys.filter(|key| key.parent_target == Some(table));
             let unique = self.indexes.iter().filter(|index| index.table == table);
             let mut constrained: Vec<_> =
                 children.flat_map(|key| key.child_columns.clone()).collect();
@@ -238,9 +254,34 @@ impl UndoWriter {
             .map(|(table, own)| equal_rows(table, own))
             .collect();
 
-        let order = live_rows::explaining_missing_values(targets, writes, || {
-            statements::apply(targets, writes, &edges, &self.indexes, &self.sources)
+        let run = |is_due: &dyn Fn(usize) -> bool| {
+            statements::apply(
+                targets,
+                writes,
+                &edges,
+                &self.indexes,
+                &self.sources,
+                is_due,
+            )
+        };
+        let limits = self.limits.affected_by(targets, writes);
+        let postponed = limits.violating_updates(targets, writes);
+        let mut order = live_rows::explaining_missing_values(targets, writes, || {
+            limits.apply_rollups_after(|| run(&|index| !postponed.contains_key(&index)))
         });
+        if !postponed.is_empty() {
+            if targets.iter().any(UndoTarget::is_reverted) {
+                for (index, stay) in limits.violating_updates(targets, writes) {
+                    let write = &writes[index];
+                    let row = targets[write.table].id_of(&write.wanted);
+                    self.over_limit.push((row, stay));
+                }
+            }
+            if !self.over_limit.is_empty() {
+                return order;
+            }
+            order.extend(run(&|index| postponed.contains_key(&index)));
+        }
 
         let mut conflicts = Conflicts::default();
         for ((table, own), before) in by_table(writes).zip(before) {

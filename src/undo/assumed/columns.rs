@@ -1,0 +1,372 @@
+//! Recognizes the columns that reference a primary key without a constraint, by their names:
+//!
+//! - `object_id` beside Django's `content_type_id` references the table of that content type.
+//! - `target_id` beside `target_type` references the table that the type spells, as in Rails.
+//! - `last_post_id` references `posts`, and `parent_id` its own table.
+//!
+//! Both tables must be audited in the same log, and be in the same schema.
+
+use crate::attachment::feature::DerivedData;
+use crate::attachment::table::Table;
+use crate::engines::audit::image::plain_text;
+use crate::engines::audit::scope::ListedTable;
+use crate::engines::audit::{self, IGNORE_REFERENCES, has_pseudonym, name_list};
+use crate::pg::catalog::lookup::RelationName;
+use crate::pg::catalog::types::PgType;
+use crate::pg::catalog::{self, Column, columns, constraints};
+use crate::pg::owner_rights::as_owner;
+use crate::pg::{claims, query};
+use crate::text::secret::words;
+use crate::text::table_name::spells_table;
+use crate::undo::planning::column::INTEGERS;
+use crate::undo::reading::packed_row::PackedRow;
+use crate::undo::revert::overview::ParentKey;
+use crate::undo::writing::writer::UndoWriter;
+use pgrx::pg_sys::{INT8OID, Oid, TEXTOID, UUIDOID};
+use std::cell::{OnceCell, RefCell};
+use std::collections::HashMap;
+use std::rc::Rc;
+
+const CONTENT_TYPES: &str = "django_content_type";
+
+/// A column that seems to reference other rows.
+pub struct AssumedReference {
+    pub table: Oid,
+    /// The column with the id, followed by the column with the type if the key is polymorphic.
+    pub columns: Vec<String>,
+    /// The [`comparable_type`] of the id.
+    id_type: Oid,
+    type_column: Option<TypeColumn>,
+    /// The table in which the column's name ends. Beside a type column, it applies to the values
+    /// that spell no table, as for `order_id` with the `order_type` `express`.
+    named: Option<Rc<ParentTable>>,
+    schema: Rc<AuditedSchema>,
+}
+
+enum TypeColumn {
+    /// The values are names of models, such as `Post`.
+    ModelName,
+    /// The values are ids of Django's content types, whose tables are in the map.
+    ContentType(Rc<HashMap<String, Rc<ParentTable>>>),
+}
+
+/// An audited table whose primary key has one column.
+pub struct ParentTable {
+    pub oid: Oid,
+    name: String,
+    pub key: String,
+    key_type: Oid,
+}
+
+impl AssumedReference {
+    /// Returns the table and the primary key that a row references. `value` reads its columns.
+    pub fn parent<'a>(&self, value: impl Fn(&str) -> Option<&'a str>) -> Option<ParentKey> {
+        let id = value(&self.columns[0]).filter(|id| *id != "null" && !has_pseudonym(id))?;
+        let parent = self.parent_table(self.columns.get(1).and_then(|name| value(name)))?;
+        let id = match parent.key_type {
+            key_type if key_type == self.id_type => id.to_owned(),
+            INT8OID => plain_text(id).parse::<i64>().ok()?.to_string(),
+            _ => format!("\"{}\"", claims::uuid(&plain_text(id))?),
+        };
+        Some((parent.oid, PackedRow::from_iter([(&parent.key, id)])))
+    }
+
+    /// Returns the referenced table for a value of the type column, which is JSON.
+    pub fn parent_table(&self, type_value: Option<&str>) -> Option<Rc<ParentTable>> {
+        let typed = match (&self.type_column, type_value) {
+            (None, _) | (_, None | Some("null")) => None,
+            (Some(TypeColumn::ModelName), Some(value)) => self.schema.table_of_model(value),
+            (Some(TypeColumn::ContentType(tables)), Some(value)) => tables.get(value).cloned(),
+        };
+        match typed {
+            Some(parent) => self.fits(&parent).then_some(parent),
+            None => self.named.clone(),
+        }
+    }
+
+    /// Returns every table that a row may reference.
+    pub fn parent_tables(&self) -> Vec<Rc<ParentTable>> {
+        if self.type_column.is_none() {
+            return self.named.iter().cloned().collect();
+        }
+        let all = self.schema.parents().iter();
+        all.filter(|parent| self.fits(parent)).cloned().collect()
+    }
+
+    /// Checks a table that the type column selects. A polymorphic id may be text.
+    fn fits(&self, parent: &ParentTable) -> bool {
+        parent.key_type == self.id_type
+            || self.id_type == TEXTOID && [INT8OID, UUIDOID].contains(&parent.key_type)
+    }
+}
+
+/// Finds the references of a log's tables, each table's at its first use.
+pub struct ReferenceFinder {
+    ignored: Vec<(Oid, String)>,
+    schemas: HashMap<Oid, Rc<AuditedSchema>>,
+    known: HashMap<Oid, Vec<Rc<AssumedReference>>>,
+}
+
+impl ReferenceFinder {
+    pub fn new(log: Oid, tables: &[Rc<ListedTable>]) -> ReferenceFinder {
+        let mut by_schema = HashMap::<String, Vec<(Oid, String)>>::new();
+        for table in tables {
+            if let Some(name) = RelationName::of(table.oid) {
+                let own = by_schema.entry(name.schema).or_default();
+                own.push((table.oid, name.relation));
+            }
+        }
+
+        let mut schemas = HashMap::new();
+        for (name, tables) in by_schema {
+            let schema = Rc::new(AuditedSchema {
+                name,
+                tables,
+                ..AuditedSchema::default()
+            });
+            schemas.extend(schema.tables.iter().map(|(oid, _)| (*oid, schema.clone())));
+        }
+        ReferenceFinder {
+            ignored: name_list::columns(log, IGNORE_REFERENCES.name),
+            schemas,
+            known: HashMap::new(),
+        }
+    }
+
+    /// `writer` supplies the foreign keys and rollups of the database.
+    pub fn of(&mut self, table: &ListedTable, writer: &UndoWriter) -> Vec<Rc<AssumedReference>> {
+        if !self.known.contains_key(&table.oid) {
+            let found = self.find(table, writer);
+            self.known.insert(table.oid, found);
+        }
+        self.known[&table.oid].clone()
+    }
+
+    fn find(&self, table: &ListedTable, writer: &UndoWriter) -> Vec<Rc<AssumedReference>> {
+        let (Some(schema), Some(recording)) = (self.schemas.get(&table.oid), &table.recording)
+        else {
+            return Vec::new();
+        };
+        let mut logged = columns::all(table.oid);
+        logged.retain(|column| column.generated.is_none() && !recording.excludes(&column.name));
+
+        let constrained_to = |name: &String| {
+            let mut keys = writer.keys.iter();
+            keys.find(|key| {
+                key.child_columns.contains(name) && table.includes(key.constraint.table)
+            })
+            .map(|key| key.constraint.referenced)
+        };
+        let mut ids: Vec<_> = logged.iter().filter_map(IdColumn::of).collect();
+        let is_content_type = |id: &mut IdColumn| match constrained_to(id.name) {
+            Some(parent) => RelationName::of(parent).is_some_and(|it| it.relation == CONTENT_TYPES),
+            None => id.stem.ends_with(&["content", "type"].map(String::from)),
+        };
+        let mut content_types: Vec<_> = ids.extract_if(.., is_content_type).collect();
+        ids.retain(|id| {
+            constrained_to(id.name).is_none()
+                && !self.ignored.contains(&(table.oid, id.name.clone()))
+                && !writer
+                    .derived
+                    .contains(&DerivedData::Column(table.oid, id.name.clone()))
+        });
+        if ids.is_empty() {
+            return Vec::new();
+        }
+
+        let mut found = Vec::new();
+        for id in &ids {
+            let content_type = content_types.iter().find(|one| one.role() == id.role());
+            let type_words = [&id.stem[..], &["type".to_owned()]].concat();
+            let model_name = logged.iter().find(|one| words(&one.name) == type_words);
+
+            let mut named = schema.table_in_name(&id.stem);
+            if id.stem == ["parent"] && model_name.is_none() {
+                named = named.or_else(|| schema.parent(table.oid));
+            }
+            // The primary key `posts.post_id` does not reference itself.
+            named.take_if(|parent| {
+                parent.key_type != id.id_type || parent.oid == table.oid && parent.key == *id.name
+            });
+
+            let type_column = if let Some(column) = content_type {
+                named = None;
+                let tables = schema.content_types(constrained_to(column.name));
+                Some((column.name, TypeColumn::ContentType(tables)))
+            } else {
+                let column = model_name.filter(|column| can_hold_names(column));
+                column.map(|column| (&column.name, TypeColumn::ModelName))
+            };
+            if type_column.is_some() || named.is_some() {
+                found.push(id.reference(table.oid, type_column, named, schema));
+            }
+        }
+
+        // Django allows any two names, such as `content_type_id` and `item_id`. Pair them if each
+        // is the only one of its kind that is left.
+        let is_used = |name: &String| found.iter().any(|one| one.columns.contains(name));
+        ids.retain(|id| !is_used(id.name));
+        content_types.retain(|column| !is_used(column.name));
+        if let ([id], [column]) = (&ids[..], &content_types[..]) {
+            let tables = schema.content_types(constrained_to(column.name));
+            let type_column = (column.name, TypeColumn::ContentType(tables));
+            found.push(id.reference(table.oid, Some(type_column), None, schema));
+        }
+        found
+    }
+}
+
+/// A column whose name ends in `id` or `pk`.
+struct IdColumn<'a> {
+    name: &'a String,
+    /// The words before that ending.
+    stem: Vec<String>,
+    id_type: Oid,
+}
+
+impl IdColumn<'_> {
+    fn of(column: &Column) -> Option<IdColumn<'_>> {
+        let mut stem = words(&column.name);
+        stem.pop_if(|last| last == "id" || last == "pk")?;
+        (!stem.is_empty()).then(|| IdColumn {
+            name: &column.name,
+            stem,
+            id_type: comparable_type(column),
+        })
+    }
+
+    /// Returns the words that both columns of a generic key share: `target` for `target_object_id`
+    /// and `target_content_type_id`, and none for `object_id` and `content_type_id`.
+    fn role(&self) -> &[String] {
+        let generic = ["object", "obj", "content", "type", "ct"];
+        let last = self
+            .stem
+            .iter()
+            .rposition(|word| !generic.contains(&word.as_str()));
+        &self.stem[..last.map_or(0, |index| index + 1)]
+    }
+
+    fn reference(
+        &self,
+        table: Oid,
+        type_column: Option<(&String, TypeColumn)>,
+        named: Option<Rc<ParentTable>>,
+        schema: &Rc<AuditedSchema>,
+    ) -> Rc<AssumedReference> {
+        let (type_name, type_column) = type_column.unzip();
+        Rc::new(AssumedReference {
+            table,
+            columns: [self.name].into_iter().chain(type_name).cloned().collect(),
+            id_type: self.id_type,
+            type_column,
+            named,
+            schema: schema.clone(),
+        })
+    }
+}
+
+/// Returns `bigint` for all integers, `text` for all strings, and otherwise the base type.
+fn comparable_type(column: &Column) -> Oid {
+    match catalog::base_type(column.type_oid) {
+        base if INTEGERS.contains(&base) => INT8OID,
+        base if audit::is_string(base) => TEXTOID,
+        base => base,
+    }
+}
+
+/// Checks for the type categories of strings and of enums.
+fn can_hold_names(column: &Column) -> bool {
+    b"SE".contains(&PgType::of(column.type_oid).category)
+}
+
+/// The tables of one schema that the log audits.
+#[derive(Default)]
+struct AuditedSchema {
+    name: String,
+    tables: Vec<(Oid, String)>,
+    parents: OnceCell<Vec<Rc<ParentTable>>>,
+    /// Caches the table that each value of a type column spells.
+    models: RefCell<HashMap<String, Option<Rc<ParentTable>>>>,
+    content_types: OnceCell<Rc<HashMap<String, Rc<ParentTable>>>>,
+}
+
+impl AuditedSchema {
+    fn parents(&self) -> &[Rc<ParentTable>] {
+        let describe = |(oid, name): &(Oid, String)| {
+            let key = constraints::single_key_column(*oid)?;
+            Some(Rc::new(ParentTable {
+                oid: *oid,
+                name: name.clone(),
+                key_type: comparable_type(&columns::named(*oid, &key)?),
+                key,
+            }))
+        };
+        self.parents
+            .get_or_init(|| self.tables.iter().filter_map(describe).collect())
+    }
+
+    fn parent(&self, table: Oid) -> Option<Rc<ParentTable>> {
+        self.parents().iter().find(|one| one.oid == table).cloned()
+    }
+
+    fn spelled_by(&self, value: &str) -> Option<Rc<ParentTable>> {
+        // Comparing the first letters is much faster, which matters with hundreds of tables.
+        let initial = |name: &str| {
+            let letter = name.chars().find(|letter| letter.is_alphanumeric());
+            letter.and_then(|letter| letter.to_lowercase().next())
+        };
+        let own = initial(value);
+        let mut parents = self.parents().iter();
+        parents
+            .find(|one| initial(&one.name) == own && spells_table(value, &one.name))
+            .cloned()
+    }
+
+    /// Returns the table that the most words at the end of a column's `stem` spell.
+    fn table_in_name(&self, stem: &[String]) -> Option<Rc<ParentTable>> {
+        (0..stem.len()).find_map(|first| self.spelled_by(&stem[first..].concat()))
+    }
+
+    /// Returns `shop_orders` for the JSON string `"Shop::Order"`, or else `orders`.
+    fn table_of_model(&self, value: &str) -> Option<Rc<ParentTable>> {
+        if let Some(known) = self.models.borrow().get(value) {
+            return known.clone();
+        }
+        let model = plain_text(value);
+        let without_namespace = || self.spelled_by(model.rsplit([':', '\\', '.', '/']).next()?);
+        let found = self.spelled_by(&model).or_else(without_namespace);
+        self.models
+            .borrow_mut()
+            .insert(value.to_owned(), found.clone());
+        found
+    }
+
+    /// Returns the tables by the ids of their content types. `constrained_to` is the table of
+    /// content types, if a foreign key references it.
+    fn content_types(&self, constrained_to: Option<Oid>) -> Rc<HashMap<String, Rc<ParentTable>>> {
+        let read = || {
+            let types =
+                Table::of(constrained_to.or_else(|| catalog::find(&self.name, CONTENT_TYPES))?)?;
+            for name in ["id", "app_label", "model"] {
+                types.column(name)?;
+            }
+            let sql = format!(
+                "SELECT id::text, lower(concat(app_label, '_', model)) FROM {}",
+                types.name
+            );
+            let rows = as_owner(types.owner, || {
+                query::rows(&sql, &[], |row| row.text(1).zip(row.text(2)))
+            });
+
+            let parents = self.parents().iter();
+            let by_name: HashMap<_, _> =
+                parents.map(|one| (one.name.to_lowercase(), one)).collect();
+            let with_table =
+                |(id, name): (String, String)| Some((id, Rc::clone(by_name.get(&name)?)));
+            Some(rows.into_iter().flatten().filter_map(with_table).collect())
+        };
+        self.content_types
+            .get_or_init(|| Rc::new(read().unwrap_or_default()))
+            .clone()
+    }
+}

@@ -1,0 +1,243 @@
+//! Lets a revert treat a reference without a constraint like a foreign key.
+//!
+//! An import inserts `posts`, and a reader comments on one through `comments.target_type` and
+//! `target_id`. PostgreSQL would let the revert delete that post. So the revert *assumes* a key:
+//!
+//! 1. [`columns`] recognizes such columns by their names.
+//! 2. While the revert reads the request, [`AssumedKeys`] adds a key for each table that the
+//!    request's rows reference. The usual checks then decide `parent missing` and
+//!    `stays with parent`, as for a real key.
+//! 3. A name proves nothing: an old `wordpress_post_id` can equal the id of a new post. So
+//!    [`evidence`] searches the audit log for the references that were written since the request
+//!    began, and for the parents that were deleted. Nothing else blocks a write.
+//!
+//! A wrong guess can only make a row or a value stay as it is, and a warning then reports it.
+
+pub mod columns;
+pub mod evidence;
+
+use super::outcome::UndoneRow;
+use super::planning::write::{UndoWrite, by_table};
+use super::reading::entries::LogPosition;
+use super::reading::packed_row::PackedRow;
+use super::revert::overview::{ParentKey, RequestOverview};
+use super::transaction::Undo;
+use super::warnings::SentWarnings;
+use super::writing::constraints::TargetForeignKey;
+use super::writing::writer::UndoWriter;
+use crate::engines::audit::layout::EntryLayout;
+use crate::engines::audit::scope::ListedTable;
+use crate::engines::audit::{IGNORE_REFERENCES, Operation, name_list, table_name};
+use crate::error::undo as errors;
+use crate::pg::catalog::constraints::ForeignKey;
+use crate::pg::catalog::quote_ident;
+use columns::{AssumedReference, ParentTable, ReferenceFinder};
+use evidence::Evidence;
+use pgrx::pg_sys::Oid;
+use std::cell::OnceCell;
+use std::collections::{BTreeSet, HashMap, HashSet};
+use std::rc::Rc;
+
+/// Restricts a reference to one of its parent tables, in a [`TargetForeignKey`].
+#[derive(Clone)]
+pub struct AssumedKey {
+    pub reference: Rc<AssumedReference>,
+    parent: Rc<ParentTable>,
+    evidence: Rc<OnceCell<Evidence>>,
+}
+
+impl AssumedKey {
+    /// Returns the primary key that a row references, if it is one of this key's parent table.
+    pub fn parent_of<'a>(&self, value: impl Fn(&str) -> Option<&'a str>) -> Option<PackedRow> {
+        let (table, key) = self.reference.parent(value)?;
+        (table == self.parent.oid).then_some(key)
+    }
+
+    /// Checks whether another transaction has deleted the row with this key since the request began.
+    pub fn is_parent_deleted(&self, key: &PackedRow) -> bool {
+        let evidence = self.evidence.get();
+        evidence.is_some_and(|evidence| evidence.is_deleted(self.parent.oid, key))
+    }
+
+    fn to_foreign_key(&self, set_null: &[(Oid, String)]) -> TargetForeignKey {
+        let mut key = TargetForeignKey {
+            constraint: ForeignKey::assumed(self.reference.table, self.parent.oid),
+            child_target: None,
+            parent_target: None,
+            child_columns: self.reference.columns.clone(),
+            parent_columns: vec![self.parent.key.clone()],
+            nulled_columns: Vec::new(),
+            assumed: Some(self.clone()),
+        };
+        key.add_nulled_columns(set_null);
+        key
+    }
+}
+
+/// What a revert knows about assumed keys. It is the same in all attempts of a call.
+pub struct AssumedKeys {
+    finder: ReferenceFinder,
+    /// The tables that the log audits.
+    tables: Vec<Rc<ListedTable>>,
+    /// The keys through which the request's rows reference others.
+    keys: Vec<AssumedKey>,
+    /// The parent tables of the references that the revert would write.
+    needed_parents: HashSet<Oid>,
+    /// The tables into which the request inserted, and whether a reference can lead to each.
+    inserted_tables: HashMap<Oid, bool>,
+    /// The references of all tables that can lead to one of the `inserted_tables`.
+    incoming: Vec<Rc<AssumedReference>>,
+    /// The rows that the request inserted into the tables to which a reference can lead.
+    inserted: HashSet<ParentKey>,
+    start: Option<LogPosition>,
+    evidence: Rc<OnceCell<Evidence>>,
+}
+
+impl AssumedKeys {
+    pub fn new(log: Oid, tables: Vec<Rc<ListedTable>>) -> AssumedKeys {
+        AssumedKeys {
+            finder: ReferenceFinder::new(log, &tables),
+            tables,
+            keys: Vec::new(),
+            needed_parents: HashSet::new(),
+            inserted_tables: HashMap::new(),
+            incoming: Vec::new(),
+            inserted: HashSet::new(),
+            start: None,
+            evidence: Rc::default(),
+        }
+    }
+
+    /// Adds the planned writes of one of the request's transactions, and extends
+    /// `writer.assumed_keys` by the keys that they use.
+    pub fn add(&mut self, undo: &Undo, writer: &mut UndoWriter) {
+        self.start = Some(
+            self.start
+                .map_or(undo.start, |known| known.earliest(undo.start)),
+        );
+
+        for (index, writes) in by_table(&writer.writes) {
+            let target = &writer.targets[index];
+            for reference in self.references_of(target.table.oid, writer) {
+                self.add_keys(&reference, writes);
+            }
+
+            let mut deletes = writes
+                .iter()
+                .filter(|one| one.operation == Operation::Delete)
+                .peekable();
+            if deletes.peek().is_some() && self.add_inserted_table(target.table.oid, writer) {
+                let rows = deletes.map(|write| (target.table.oid, target.key_of(write.row())));
+                self.inserted.extend(rows);
+            }
+        }
+
+        if writer.assumed_keys.len() < self.keys.len() {
+            writer.assumed_keys = self.foreign_keys(&writer.set_null);
+        }
+    }
+
+    pub fn references_of(&mut self, table: Oid, writer: &UndoWriter) -> Vec<Rc<AssumedReference>> {
+        let listed = self.tables.iter().find(|one| one.oid == table);
+        listed.map_or_else(Vec::new, |listed| self.finder.of(listed, writer))
+    }
+
+    /// Adds a key for each table that `reference` has as its parent before or after the `writes`.
+    fn add_keys(&mut self, reference: &Rc<AssumedReference>, writes: &[UndoWrite]) {
+        let type_column = reference.columns.get(1);
+        let mut type_values = HashSet::new();
+        for write in writes
+            .iter()
+            .filter(|write| write.changes(&reference.columns))
+        {
+            let is_restored = write.operation != Operation::Delete;
+            type_values.insert((
+                type_column.and_then(|name| write.row().get(name)),
+                is_restored,
+            ));
+        }
+
+        for (type_value, is_restored) in type_values {
+            // An UPDATE that changed only the id does not show the type.
+            let parents = match type_value {
+                None => reference.parent_tables(),
+                Some(_) => reference.parent_table(type_value).into_iter().collect(),
+            };
+            for parent in parents {
+                if is_restored {
+                    self.needed_parents.insert(parent.oid);
+                }
+                let is_same = |key: &AssumedKey| {
+                    Rc::ptr_eq(&key.reference, reference) && key.parent.oid == parent.oid
+                };
+                if !self.keys.iter().any(is_same) {
+                    self.keys.push(AssumedKey {
+                        reference: reference.clone(),
+                        parent,
+                        evidence: self.evidence.clone(),
+                    });
+                }
+            }
+        }
+    }
+
+    /// Adds the references that can lead to `table`. Returns whether there is any.
+    fn add_inserted_table(&mut self, table: Oid, writer: &UndoWriter) -> bool {
+        if let Some(is_referenced) = self.inserted_tables.get(&table) {
+            return *is_referenced;
+        }
+
+        let mut is_referenced = false;
+        for child in &self.tables {
+            for reference in self.finder.of(child, writer) {
+                if reference
+                    .parent_tables()
+                    .iter()
+                    .any(|parent| parent.oid == table)
+                {
+                    is_referenced = true;
+                    if !self
+                        .incoming
+                        .iter()
+                        .any(|known| Rc::ptr_eq(known, &reference))
+                    {
+                        self.incoming.push(reference);
+                    }
+                }
+            }
+        }
+        self.inserted_tables.insert(table, is_referenced);
+        is_referenced
+    }
+
+    /// `set_null` has the columns to treat as ON DELETE SET NULL.
+    pub fn foreign_keys(&self, set_null: &[(Oid, String)]) -> Vec<TargetForeignKey> {
+        self.keys
+            .iter()
+            .map(|key| key.to_foreign_key(set_null))
+            .collect()
+    }
+
+    /// Searches the log at the first call. That must precede the revert's first write, so that rows
+    /// which its own triggers write do not count.
+    pub fn evidence(&self, layout: &EntryLayout, overview: &RequestOverview) -> &Evidence {
+        self.evidence
+            .get_or_init(|| Evidence::find(self, layout, overview))
+    }
+}
+
+/// Warns about each assumed reference because of which something of the `rows` stays.
+pub fn warn(log: Oid, rows: &[UndoneRow], sent: &SentWarnings) {
+    let stays = rows.iter().flat_map(|row| &row.stays);
+    let columns: BTreeSet<_> = stays
+        .flat_map(|stay| &stay.assumed)
+        .map(|reference| (reference.table.to_u32(), &reference.columns[0]))
+        .collect();
+
+    for (table, column) in columns {
+        let table = table_name(table.into());
+        let item = format!("{table}.{}", quote_ident(column));
+        let call = name_list::call_to_add(log, IGNORE_REFERENCES.name, &item);
+        sent.warn_once(errors::assumed_reference(&table, column, &call));
+    }
+}

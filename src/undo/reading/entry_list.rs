@@ -1,0 +1,61 @@
+//! Finds the transactions of a list of *entries* (rows of the audit log), such as `{7,8,12}`, which
+//! a revert treats as one request. The entries are read with the caller's privileges.
+
+use super::entries::{self, LoggedTransaction};
+use crate::engines::audit::layout::EntryLayout;
+use crate::error::{self, undo as errors};
+use crate::pg::query;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use pgrx::datum::DatumWithOid;
+use std::collections::BTreeSet;
+
+const LISTED: &str = "FROM ONLY <log> l WHERE <entry_id> <is> ANY ($1::<id_type>[])";
+
+/// Returns the id of the last entry of each listed transaction, newest first. Raises an error if an
+/// entry is unknown, because a revert of the others would be incomplete.
+pub fn last_entries(layout: &EntryLayout, list: &str) -> Vec<String> {
+    let unknown = |id: &str| -> ! { error::raise(errors::unknown_entry(&layout.log.name(), id)) };
+    let ids = parse(list);
+    if let Some(id) = ids.iter().find(|id| !layout.is_entry_id(id)) {
+        unknown(id);
+    }
+
+    let arguments = [DatumWithOid::from(Vec::from_iter(ids.iter().cloned()))];
+    let query = format!("SELECT <facts>, NULL, NULL {LISTED}");
+    let mut missing = ids;
+    for entry in entries::read(layout, &query, &arguments) {
+        if LoggedTransaction::of(&entry.origin).is_none() {
+            error::raise(errors::no_transaction(&layout.log.name(), &entry.id));
+        }
+        missing.remove(&entry.id);
+    }
+    // An id can be spelled differently than the log prints it, as a uuid in upper case is.
+    for id in missing {
+        if entries::by_id(layout, &id).is_none() {
+            unknown(&id);
+        }
+    }
+
+    // The order depends on the last entry of each transaction, which the list need not contain.
+    let transaction = if layout.is_dated_by_start {
+        "<transaction>, <time>"
+    } else {
+        "<transaction>"
+    };
+    let selection =
+        format!("FROM ONLY <log> l WHERE ({transaction}) <is> ANY (SELECT {transaction} {LISTED})");
+    let last = entries::last_of_each_transaction(layout, &selection, &arguments);
+    if last.is_empty() {
+        unknown(list);
+    }
+    last
+}
+
+fn parse(list: &str) -> BTreeSet<String> {
+    let sql = "SELECT unnest($1::text[])";
+    let read = || query::rows(sql, &[list.into()], |row| row.text(1));
+    let items = attempt_unless_locked(read).ok();
+    let ids: Option<BTreeSet<_>> = items.and_then(|items| items.into_iter().collect());
+    ids.filter(|ids| !ids.is_empty())
+        .unwrap_or_else(|| error::raise(errors::invalid_entry_list()))
+}
