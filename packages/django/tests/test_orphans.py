@@ -39,11 +39,6 @@ class Orphans(Committed):
         self.assertEqual(self.post(**ticked(preview)).status_code, 302)
         return preview
 
-    def assert_refused(self, reason):
-        self.assertNotContains(self.post(), OFFER)
-        self.assertContains(self.post(), reason)
-        self.assertContains(self.post(with_orphans="yes", confirmed="yes"), reason)
-
     def assert_both_pages_are_back(self):
         pages = Paragraph.objects.order_by("page").values_list("page__title", "page__updated_by", "page__note__text")
         self.assertEqual(list(pages), [("Plain", self.ada.pk, "Old"), ("Edited", None, "Old")])
@@ -125,8 +120,8 @@ class Orphans(Committed):
         self.bob.delete()
         self.note.update(text="Old")
         self.note.update(text="New")
-        self.assert_refused("would overwrite a later change")
-        self.assertEqual(self.note.get().text, "New")
+        self.assertEqual(staying(self.undo_with_orphans()), [("note", "changed since", ["text"])])
+        self.assertEqual((Page.objects.count(), self.note.get().text), (2, "New"))
 
     def test_an_orphan_that_was_restored_and_deleted_again_returns_only_with_its_last_deletion(self):
         self.delete_pages()
@@ -134,7 +129,8 @@ class Orphans(Committed):
         with acting(self.ada) as second:
             Page.objects.filter(title="Edited").delete()
         self.bob.delete()
-        self.assert_refused("restored and deleted again")
+        self.assertNotContains(self.post(), OFFER)
+        self.assertContains(self.post(with_orphans="yes", confirmed="yes"), "none of the remaining changes can be reverted")
         self.assertEqual([page.title for page in Page.objects.all()], ["Plain"])
         self.form = {"context": second}
         self.undo_with_orphans()

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from .names import label_of, person_of
 
 PARTIAL = "partial"
-# The confirmation that the admin itself adds, in orphans.py.
+# The confirmation that the admin itself adds, in undo.py.
 EMPTIED = "empty references"
 WRITTEN = ("reverted", "partly reverted")
 MOST_KEYS = 10
@@ -26,9 +26,8 @@ EXPLANATIONS = {
     "not audited": "The table is no longer audited.",
     "stays with parent": "It belongs to a row that stays.",
     "stays with transaction": "The change that the request was about cannot be undone.",
-    # These two come from orphans.py.
+    # The admin itself adds this one, in undo.py.
     "reference emptied": "It is restored without its reference to a deleted row.",
-    "stays with another change": "Another field of this row, or a related row, has changed since.",
 }
 
 
@@ -47,6 +46,10 @@ class RevertLine:
 
     def stays(self) -> bool:
         return self.confirm_with == PARTIAL
+
+    def is_emptied(self) -> bool:
+        """Checks whether the line lists the references that are NULL in a restored row."""
+        return self.action == "restore" and self.stays() and bool(self.columns)
 
 
 @dataclass
