@@ -16,6 +16,7 @@
 //! | `&String`, [`Uncached`] | made for this call's arguments | `pg_catalog, pg_temp` |
 //! | [`Unpinned`] | made for this call's arguments | unchanged |
 //! | `&`[`Statement`] | generic, kept with the statement | pinned, unless [`Statement::unpinned`] |
+//! | [`Repeated`] | generic if it runs often in [`keeping_plans`] | pinned, unless [`Repeated::unpinned`] |
 //!
 //! A statement that reads transition tables runs in the [`Connection`] that they are registered
 //! with. A [`Cursor`] reads a large result in batches. No query is JIT-compiled.
@@ -24,6 +25,7 @@ mod cursor;
 mod executor;
 mod plan;
 pub mod record;
+mod repeated;
 pub mod snapshot;
 mod statement;
 mod text;
@@ -32,6 +34,7 @@ pub use cursor::Cursor;
 pub(super) use executor::parameter_list;
 pub use executor::{Connection, Query, connect, execute_on_latest};
 pub use record::Record;
+pub use repeated::{Repeated, keeping_plans};
 pub use snapshot::Snapshot;
 pub use statement::Statement;
 pub use text::{Uncached, Unpinned, with_triggers};
