@@ -26,7 +26,7 @@ use super::{assumed, guards};
 use crate::engines::audit::Source;
 use crate::engines::audit::layout::EntryLayout;
 use crate::error::{self, undo as errors};
-use crate::pg::transaction;
+use crate::pg::{query, transaction};
 use crate::pg::transaction::subtransaction::{attempt_or_discard, attempt_unless_locked};
 use pgrx::pg_sys::Oid;
 
@@ -45,6 +45,10 @@ pub struct UndoResult {
 }
 
 pub fn undo(request: &UndoRequest) -> UndoResult {
+    query::keeping_plans(|| attempt_until_settled(request))
+}
+
+fn attempt_until_settled(request: &UndoRequest) -> UndoResult {
     let selected = SelectedTransactions::of(request);
     let mut staying = StayingRows::default();
     let waiting = &selected.arguments.waiting;

@@ -12,10 +12,10 @@ use crate::engines::audit::{ENTRY_SETTINGS, Operation};
 use crate::error::undo as errors;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{lookup, operators, quote_ident};
-use crate::pg::query;
+use crate::pg::query::{self, Repeated};
 use crate::pg::role_switch::RoleSwitch;
 use crate::undo::planning::stay::{StayCause, StayReason};
-use crate::undo::planning::target::UndoTarget;
+use crate::undo::planning::target::{UndoTarget, numbered_elements};
 use crate::undo::planning::write::UndoWrite;
 use crate::undo::reading::packed_row::PackedRow;
 use crate::undo::writing::constraints::TargetForeignKey;
@@ -85,8 +85,9 @@ pub fn find(
             )
         });
     let sql = format!(
-        "SELECT u.place, {} FROM unnest($1) WITH ORDINALITY u (key, place), {}, {} {} r WHERE {} LIMIT {}",
+        "SELECT u.place, {} FROM {} u (key, place), {}, {} {} r WHERE {} LIMIT {}",
         child_key,
+        numbered_elements(parents.len()),
         parent.record("u.key", "k", &key.parent_columns),
         if lookup::is_partitioned(child.oid) {
             ""
@@ -106,11 +107,12 @@ pub fn find(
         .iter()
         .map(|write| parent.encode(&write.live, &key.parent_columns))
         .collect();
+    let query = Repeated::new(&sql, values.len());
     let mut refused = None;
     RoleSwitch::restricted(child.owner)
         .with_settings(&ENTRY_SETTINGS)
         .run(|| {
-            query::for_each(&sql, &[values.into()], |row| {
+            query::for_each(query, &[values.into()], |row| {
                 let child_key = row.text(2).as_deref().and_then(PackedRow::parse);
                 if child_key.as_ref().is_some_and(|key| moved.contains(key)) {
                     return;

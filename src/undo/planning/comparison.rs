@@ -8,7 +8,7 @@ use super::column::is_hash;
 use super::target::UndoTarget;
 use crate::engines::audit::ENTRY_SETTINGS;
 use crate::pg::owner_rights::as_owner;
-use crate::pg::query;
+use crate::pg::query::{self, Repeated};
 use crate::pg::role_switch::RoleSwitch;
 use crate::undo::reading::packed_row::PackedRow;
 use pgrx::pg_sys;
@@ -99,7 +99,8 @@ fn matching(
         .unzip();
 
     // Build the arrays inside an SPI connection, so that closing it frees their memory.
-    let places = query::connect(|_| query::values::<i64>(&sql, &[keys.into(), values.into()]));
+    let query = Repeated::new(&sql, keys.len());
+    let places = query::connect(|_| query::values::<i64>(query, &[keys.into(), values.into()]));
     places
         .into_iter()
         .map(|place| indexes[place as usize - 1])

@@ -14,7 +14,7 @@ use crate::engines::audit::{ENTRY_SETTINGS, image, key};
 use crate::error;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::{self, column_value, columns, lookup, operators, quote_ident};
-use crate::pg::query::{self, Record, Snapshot, Unpinned};
+use crate::pg::query::{self, Record, Repeated, Snapshot};
 use crate::pg::role_switch::RoleSwitch;
 use crate::text::secret::words;
 use crate::undo::guards;
@@ -360,8 +360,9 @@ impl UndoTarget {
             rows = format!("LATERAL (SELECT {value} FROM {rows} OFFSET 0) r (value)");
             value = "r.value";
         }
-        let from = self.keys("pg_catalog.unnest($1) WITH ORDINALITY");
+        let from = self.keys(&numbered_elements(keys.len()));
         let sql = format!(r#"SELECT k."audit rest", {value} FROM {from}, {rows} {rest}"#);
+        let query = Repeated::new(&sql, keys.len()).unpinned();
 
         // Build the array of keys inside an SPI connection, so that closing it frees the memory.
         query::connect(|_| {
@@ -370,7 +371,7 @@ impl UndoTarget {
                 .map(|key| self.encode(key, &self.key))
                 .collect::<Vec<_>>()
                 .into()];
-            query::for_each(Unpinned(&sql), &keys, |row| {
+            query::for_each(query, &keys, |row| {
                 read(row.value::<i64>(1) as usize - 1, row)
             });
         });
@@ -455,6 +456,16 @@ impl UndoTarget {
     pub fn is_row_security_active(&self) -> bool {
         catalog::is_row_security_active(self.table.oid)
     }
+}
+
+/// Returns a FROM item for the elements of the array $1 and their positions. The LIMIT tells a
+/// generic plan the array's `length`. It would otherwise expect ten rows, and scan a small table.
+pub fn numbered_elements(length: usize) -> String {
+    let elements = "pg_catalog.unnest($1) WITH ORDINALITY";
+    if length > Repeated::MOST_ROWS {
+        return elements.to_owned();
+    }
+    format!("(SELECT * FROM {elements} LIMIT {length})")
 }
 
 /// Returns the `columns` of `table`, and those from which any of them is generated.

@@ -17,7 +17,7 @@ use crate::pg::catalog;
 use crate::pg::catalog::operators::BUILT_IN_EQUAL;
 use crate::pg::context::with_standard_sql;
 use crate::pg::limited::{MB, require_free_memory};
-use crate::pg::query::{self, Unpinned};
+use crate::pg::query::{self, Query, Repeated, Unpinned};
 use crate::pg::transaction::{self, subtransaction::attempt_unless_locked};
 use crate::pg::utf8::Utf8;
 use crate::text::template;
@@ -195,7 +195,8 @@ pub fn by_id(layout: &EntryLayout, id: &str) -> Option<UndoEntry> {
     if !layout.is_entry_id(id) {
         return None;
     }
-    read(layout, BY_ID, &[id.into()]).pop()
+    let sql = sql(layout, BY_ID);
+    read(layout, Repeated::new(&sql, 1).unpinned(), &[id.into()]).pop()
 }
 
 /// Checks whether the caller may have passed a row's id instead of an entry's. For the `named`
@@ -233,7 +234,8 @@ pub fn of_transaction(layout: &EntryLayout, entry: &str) -> Vec<UndoEntry> {
     require_visible(layout, COUNT, &arguments, "transaction");
     let mut entries = with_standard_sql(|| {
         require_memory(layout, entry);
-        read(layout, OF_TRANSACTION, &arguments)
+        let sql = sql(layout, OF_TRANSACTION);
+        read(layout, Repeated::new(&sql, 1).unpinned(), &arguments)
     });
     entries.retain(is_change);
     entries
@@ -289,7 +291,8 @@ fn require_visible(layout: &EntryLayout, count: &str, arguments: &[DatumWithOid]
     if catalog::is_row_security_active(log.table) {
         let count = sql(layout, count);
         let mut visible = 0;
-        query::for_each(Unpinned(&count), arguments, |row| visible = row.value(1));
+        let as_caller = Repeated::new(&count, 1).unpinned();
+        query::for_each(as_caller, arguments, |row| visible = row.value(1));
         let count_all = || query::values::<i64>(&count, arguments);
         if log.owner_switch().run(count_all) != [visible] {
             error::raise(errors::hidden_entries(&log.name(), subject));
@@ -302,8 +305,9 @@ fn require_visible(layout: &EntryLayout, count: &str, arguments: &[DatumWithOid]
 fn require_memory(layout: &EntryLayout, entry: &str) {
     let mut rows = 0_i64;
     let mut text = 0_i64;
+    let size = sql(layout, SIZE);
     layout.log.owner_switch().run(|| {
-        query::for_each(&sql(layout, SIZE), &[entry.into()], |row| {
+        query::for_each(Repeated::new(&size, 1), &[entry.into()], |row| {
             rows = row.value(1);
             text = row.value(2);
         })
@@ -338,8 +342,9 @@ pub fn record_ids(table: Oid, keys: &HashSet<String>) -> HashMap<String, String>
 
 /// Returns the DELETE entries whose row key is in `ids`, oldest first. They can be of any table.
 pub fn deletions(layout: &EntryLayout, ids: Vec<String>) -> Vec<UndoEntry> {
+    let sql = sql(layout, DELETIONS);
     let as_owner = layout.log.owner_switch();
-    as_owner.run(|| read(layout, DELETIONS, &[ids.into()]))
+    as_owner.run(|| read(layout, &sql, &[ids.into()]))
 }
 
 /// Calls `take` for each entry of `operation` from `since` on that has no row key: TRUNCATEs, bulk
@@ -351,8 +356,9 @@ pub fn each_without_key(
     take: &mut dyn FnMut(UndoEntry),
 ) {
     let arguments = [timestamp(since).into(), operation.name().into()];
+    let sql = layout.sql(WITHOUT_KEY);
     layout.log.owner_switch().run(|| {
-        query::for_each(&layout.sql(WITHOUT_KEY), &arguments, |row| {
+        query::for_each(Repeated::new(&sql, 1), &arguments, |row| {
             take(LogEntry::read(layout, row, PackedRow::parse))
         })
     });
@@ -463,9 +469,9 @@ pub fn has_transaction(layout: &EntryLayout, name: &LoggedTransaction) -> bool {
     layout.is_dated_by_start && layout.log.owner_switch().run(find) == [true]
 }
 
-pub fn read(layout: &EntryLayout, statement: &str, arguments: &[DatumWithOid]) -> Vec<UndoEntry> {
+pub fn read(layout: &EntryLayout, query: impl Query, arguments: &[DatumWithOid]) -> Vec<UndoEntry> {
     let mut entries = Vec::<UndoEntry>::new();
-    query::for_each(Unpinned(&sql(layout, statement)), arguments, |row| {
+    query::for_each(query, arguments, |row| {
         let mut entry = LogEntry::read(layout, row, PackedRow::parse);
 
         // Share the origin (table, time, transaction) with the previous entry if it is equal, so

@@ -4,7 +4,7 @@
 use super::entries::{self, LoggedTransaction};
 use crate::engines::audit::layout::EntryLayout;
 use crate::error::{self, undo as errors};
-use crate::pg::query;
+use crate::pg::query::{self, Unpinned};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::datum::DatumWithOid;
 use std::collections::BTreeSet;
@@ -20,10 +20,10 @@ pub fn last_entries(layout: &EntryLayout, list: &str) -> Vec<String> {
         unknown(id);
     }
 
-    let arguments = [DatumWithOid::from(Vec::from_iter(ids.iter().cloned()))];
-    let query = format!("SELECT <facts>, NULL, NULL {LISTED}");
+    let arguments = [DatumWithOid::from(ids.iter().cloned().collect::<Vec<_>>())];
+    let sql = layout.sql(&format!("SELECT <facts>, NULL, NULL {LISTED}"));
     let mut missing = ids;
-    for entry in entries::read(layout, &query, &arguments) {
+    for entry in entries::read(layout, Unpinned(&sql), &arguments) {
         if LoggedTransaction::of(&entry.origin).is_none() {
             error::raise(errors::no_transaction(&layout.log.name(), &entry.id));
         }

@@ -6,7 +6,7 @@
 
 use crate::engines::audit::{ENTRY_SETTINGS, Operation};
 use crate::pg::catalog::lookup;
-use crate::pg::query::{self, Snapshot};
+use crate::pg::query::{self, Repeated, Snapshot};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::undo::planning::stay::{Stay, StayCause, StayReason};
@@ -140,7 +140,8 @@ impl CheckConstraint {
             self.condition
         );
         let as_owner = RoleSwitch::restricted(target.table.owner).with_settings(&ENTRY_SETTINGS);
-        let find = || as_owner.run(|| query::values::<i64>(&sql, &[rows.into()]));
+        let query = Repeated::new(&sql, rows.len());
+        let find = || as_owner.run(|| query::values::<i64>(query, &[rows.into()]));
         let places = attempt_unless_locked(find).unwrap_or_default();
         places
             .into_iter()

@@ -8,11 +8,11 @@ use crate::engines::audit::images::ImageColumn;
 use crate::engines::audit::{ENTRY_SETTINGS, Operation};
 use crate::pg::catalog::constraints::{self, ForeignKey, KeyAction};
 use crate::pg::catalog::{self};
-use crate::pg::query;
+use crate::pg::query::{self, Repeated};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::undo::assumed::AssumedKey;
-use crate::undo::planning::target::UndoTarget;
+use crate::undo::planning::target::{UndoTarget, numbered_elements};
 use crate::undo::planning::write::UndoWrite;
 use crate::undo::reading::packed_row::PackedRow;
 use pgrx::pg_sys::Oid;
@@ -220,9 +220,10 @@ impl UniqueIndex {
         let sql = format!(
             r#"SELECT b.place, a.key
                FROM (SELECT u."audit place" AS place, {values}
-                     FROM unnest($1) WITH ORDINALITY u ("audit image", "audit place"), {record} WHERE ({predicate}) AND {bounds} OFFSET 0) b
+                     FROM {images} u ("audit image", "audit place"), {record} WHERE ({predicate}) AND {bounds} OFFSET 0) b
                JOIN (SELECT {key} AS key, {values} FROM {table} r WHERE ({predicate}) AND {bounds}) a ON {conflict}"#,
             values = self.values,
+            images = numbered_elements(taking.len()),
             record = target.record(r#"u."audit image""#, "k", &columns),
             predicate = self.predicate,
             bounds = self.partition_bounds,
@@ -236,7 +237,8 @@ impl UniqueIndex {
 
         let mut found = Vec::new();
         let find = || {
-            query::for_each(&sql, &[rows.collect::<Vec<_>>().into()], |row| {
+            let query = Repeated::new(&sql, taking.len());
+            query::for_each(query, &[rows.collect::<Vec<_>>().into()], |row| {
                 let holder = row.text(2).as_deref().and_then(PackedRow::parse);
                 if !holder.as_ref().is_some_and(|key| freed.contains(key)) {
                     let (index, _) = taking[row.value::<i64>(1) as usize - 1];

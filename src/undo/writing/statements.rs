@@ -9,7 +9,7 @@ use super::constraints::UniqueIndex;
 use super::schedule::{self, Edge, UndoStep};
 use crate::engines::audit::Operation;
 use crate::pg::catalog::quote_ident;
-use crate::pg::query::{self, Unpinned};
+use crate::pg::query::{self, Repeated};
 use crate::pg::rows::argument_rows::with_argument_rows;
 use crate::undo::planning::target::UndoTarget;
 use crate::undo::planning::write::UndoWrite;
@@ -191,7 +191,8 @@ pub fn run(commands: &[UndoCommand]) {
 
             query::connect(|connection| {
                 rows.register(connection, c"undo_rows");
-                connection.execute(Unpinned(&sql), &[])
+                let query = Repeated::new(&sql, rows.count() as usize).unpinned();
+                connection.execute(query, &[])
             });
         },
     );
