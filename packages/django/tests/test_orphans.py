@@ -65,6 +65,19 @@ class Orphans(Committed):
         self.undo_with_orphans()
         self.assert_both_pages_are_back()
 
+    def test_a_page_of_a_user_whose_erasure_is_waiting_is_not_offered_as_an_orphan(self):
+        query("default", "SELECT community_core.set_option(%s, 'erase_after', '7 days')", log_name())
+        self.addCleanup(query, "default", "SELECT community_core.set_option(%s, 'erase_after', NULL)", log_name())
+        run("SELECT community_core.declare_rows('tests_page', 'updated_by_id', 'own')")
+        self.addCleanup(run, "SELECT community_core.undeclare_personal_data('tests_page', 'updated_by_id')")
+        self.delete_pages()
+        self.bob.delete()
+        preview = self.post()
+        self.assertEqual(staying(preview), [("page", "erasure waiting", []), ("paragraph", "erasure waiting", [])])
+        self.assertNotContains(preview, OFFER)
+        self.post(**ticked(self.post(with_orphans="yes")))
+        self.assertEqual([page.title for page in Page.objects.all()], ["Plain"])
+
     def test_an_orphan_returns_after_the_rest_of_its_request_was_undone(self):
         with acting(self.ada) as context:
             self.note.delete()

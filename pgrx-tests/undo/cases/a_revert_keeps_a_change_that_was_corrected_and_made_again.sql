@@ -44,7 +44,7 @@ CALL later('9', $$INSERT INTO users VALUES (3, 'Dora')$$);
 SELECT lines(revert('users', '{partial}'));
 CALL later('1', 'DELETE FROM users WHERE id = 1');
 CALL later('9', 'DELETE FROM users WHERE id = 3');
-SELECT test.holds(lines ~ 'diaries 1 (deleted since|stays with parent).*users 1 deleted since by 1.*users 3 reverted', lines) FROM lines(revert('users', '{partial}'));
+SELECT test.holds(lines ~ 'diaries 1 erasure waiting.*users 1 deleted since by 1.*users 3 reverted', lines) FROM lines(revert('users', '{partial}'));
 SELECT test.equal(array_agg(name ORDER BY id), '{Bob,Cy}') FROM users;
 SELECT test.equal(count(*), 1, 'waiting erasures of Ada') FROM community_state.waiting_erasure WHERE id = '1';
 

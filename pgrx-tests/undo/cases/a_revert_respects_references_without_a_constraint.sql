@@ -100,3 +100,12 @@ TABLE likes_read \gset
 SELECT test.equal(lines(revert('posts', '{partial}')), 'posts 50 reverted; posts 50 {title} reverted; posts 51 still referenced by 16');
 SELECT test.holds(likes - :likes < 10, 'only the new like is read') FROM likes_read;
 COMMIT;
+
+-- A model with a db_table of its own is found by its name, unless that table is another model's.
+CREATE TABLE django_flatpage (id int PRIMARY KEY);
+SELECT audit_changes('django_flatpage', 'public_audit.audit_log');
+INSERT INTO django_content_type VALUES (9, 'flatpages', 'flatpage'), (10, 'blog', 'post'), (11, 'gallery', 'image');
+CALL mistake('job', 'INSERT INTO django_flatpage VALUES (1), (2); INSERT INTO posts (id) VALUES (60); INSERT INTO blog_image VALUES (test.id(3))');
+CALL later('17', $$INSERT INTO notes VALUES (3, 9, '1'), (4, 10, '60'), (5, 11, test.id(3))$$);
+SELECT test.equal(preview('django_flatpage'), format('blog_image %s reverted; ', test.id(3)) ||
+    'django_flatpage 1 still referenced by 17; django_flatpage 2 reverted; posts 60 still referenced by 17');

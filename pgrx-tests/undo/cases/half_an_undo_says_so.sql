@@ -8,9 +8,9 @@ CREATE TABLE polls (id int PRIMARY KEY, topic int REFERENCES topics DEFERRABLE I
 CREATE TABLE votes (id int PRIMARY KEY, poll int REFERENCES polls);
 CREATE SCHEMA billing CREATE TABLE bills (id int PRIMARY KEY);
 SELECT audit_changes('topics', exclude => '{password}'), audit_changes('billing.bills');
-INSERT INTO topics VALUES (1, '{oak}', '{"b": 1, "a": 2}', 'null', 'x');
+INSERT INTO topics VALUES (1, '{oak}', '{"b": 1, "a": 2}', 'null', 'x'), (2, NULL, '{}', 'null', 'y');
 BEGIN;
-DELETE FROM topics;
+DELETE FROM topics WHERE id = 1;
 INSERT INTO billing.bills VALUES (1);
 COMMIT;
 SELECT undo() \gset
@@ -21,7 +21,7 @@ SELECT test.equal(regexp_count(:'said', 'WARNING'), 6, :'said');
 
 SELECT audit_changes('polls'), audit_changes('votes');
 ALTER TABLE topics ALTER form TYPE jsonb, ALTER form SET NOT NULL, DROP extra, DROP password;
-DELETE FROM topics;
+DELETE FROM topics WHERE id = 1;
 SELECT undo() \gset
 \set said `psql -XAtqc :'undo' 2>&1`
 SELECT test.equal(:'said', 'public.topics|1|INSERT', 'each warning can be ended');

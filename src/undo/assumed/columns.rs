@@ -15,15 +15,17 @@ use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{self, Column, columns, constraints};
 use crate::pg::owner_rights::as_owner;
-use crate::pg::{claims, query};
+use crate::pg::claims;
+use crate::pg::query::{self, Record};
 use crate::text::secret::words;
-use crate::text::table_name::spells_table;
+use crate::text::table_name::{spellings, spells_table};
 use crate::undo::planning::column::INTEGERS;
 use crate::undo::reading::packed_row::PackedRow;
 use crate::undo::revert::overview::ParentKey;
 use crate::undo::writing::writer::UndoWriter;
 use pgrx::pg_sys::{INT8OID, Oid, TEXTOID, UUIDOID};
 use std::cell::{OnceCell, RefCell};
+use std::cmp::Reverse;
 use std::collections::HashMap;
 use std::rc::Rc;
 
@@ -351,22 +353,53 @@ impl AuditedSchema {
                 types.column(name)?;
             }
             let sql = format!(
-                "SELECT id::text, lower(concat(app_label, '_', model)) FROM {}",
+                "SELECT id::text, lower(concat(app_label, '_', model)), lower(model) FROM {}",
                 types.name
             );
-            let rows = as_owner(types.owner, || {
-                query::rows(&sql, &[], |row| row.text(1).zip(row.text(2)))
-            });
-
-            let parents = self.parents().iter();
-            let by_name: HashMap<_, _> =
-                parents.map(|one| (one.name.to_lowercase(), one)).collect();
-            let with_table =
-                |(id, name): (String, String)| Some((id, Rc::clone(by_name.get(&name)?)));
-            Some(rows.into_iter().flatten().filter_map(with_table).collect())
+            let read_type = |row: &Record| Some((row.text(1)?, row.text(2)?, row.text(3)?));
+            let rows = as_owner(types.owner, || query::rows(&sql, &[], read_type));
+            Some(self.tables_of_content_types(rows.into_iter().flatten().collect()))
         };
         self.content_types
             .get_or_init(|| Rc::new(read().unwrap_or_default()))
             .clone()
+    }
+
+    /// `types` has the id, the default table name and the model of each content type. If no table
+    /// has the default name, the model has set `db_table`. It then gets a table of no other model
+    /// whose name spells it, also after a prefix, such as `posts` or `django_flatpage`.
+    fn tables_of_content_types(
+        &self,
+        types: Vec<(String, String, String)>,
+    ) -> HashMap<String, Rc<ParentTable>> {
+        let parents = self.parents().iter();
+        let mut by_name: HashMap<_, _> =
+            parents.map(|one| (one.name.to_lowercase(), one)).collect();
+        let mut tables = HashMap::new();
+        let mut renamed = Vec::new();
+        for (id, name, model) in types {
+            if let Some(table) = by_name.remove(&name) {
+                tables.insert(id, table.clone());
+            } else if catalog::find(&self.name, &name).is_none() {
+                renamed.push((id, model));
+            }
+        }
+
+        // Insert the longest names first, so that `items` replaces `order_items` for `item`.
+        let mut unclaimed: Vec<_> = by_name.into_iter().collect();
+        unclaimed.sort_by_key(|(name, _)| Reverse((name.len(), name.clone())));
+        let mut by_model = HashMap::new();
+        for (name, table) in unclaimed {
+            let without_prefix = name.split_once('_').map_or(&*name, |(_, rest)| rest);
+            for model in &spellings(&name) | &spellings(without_prefix) {
+                by_model.insert(model, table);
+            }
+        }
+        for (id, model) in renamed {
+            if let Some(table) = by_model.get(&model) {
+                tables.insert(id, Rc::clone(table));
+            }
+        }
+        tables
     }
 }

@@ -15,7 +15,7 @@ OPTIONAL_KEYS = """SELECT DISTINCT attname::text
                    FROM pg_constraint JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey)
                    WHERE conrelid = %s::regclass AND contype = 'f' AND confdeltype <> 'c' AND NOT attnotnull"""
 # The outcomes that a missing row can cause.
-ORPHANED = ("erased", "parent missing", "stays with parent")
+ORPHANED = ("erased", "erasure waiting", "parent missing", "stays with parent")
 
 
 def set_null_items(using: str, lines: list[RevertLine]) -> list[str]:
