@@ -70,6 +70,7 @@ class Orphans(Committed):
         self.addCleanup(query, "default", "SELECT community_core.set_option(%s, 'erase_after', NULL)", log_name())
         run("SELECT community_core.declare_rows('tests_page', 'updated_by_id', 'own')")
         self.addCleanup(run, "SELECT community_core.undeclare_personal_data('tests_page', 'updated_by_id')")
+        self.addCleanup(query, "default", "SELECT community_core.erase_person('auth_user', %s)", str(self.bob.pk))
         self.delete_pages()
         self.bob.delete()
         preview = self.post()
@@ -143,7 +144,7 @@ class Orphans(Committed):
             Page.objects.filter(title="Edited").delete()
         self.bob.delete()
         self.assertNotContains(self.post(), OFFER)
-        self.assertContains(self.post(with_orphans="yes", confirmed="yes"), "none of the remaining changes can be reverted")
+        self.assertContains(self.post(with_orphans="yes", confirmed="yes"), "None of the remaining changes can be reverted")
         self.assertEqual([page.title for page in Page.objects.all()], ["Plain"])
         self.form = {"context": second}
         self.undo_with_orphans()
