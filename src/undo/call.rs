@@ -4,6 +4,7 @@
 //! An *entry* is a row of the audit log. Its *context* groups the transactions of a request.
 
 use super::arguments::{UndoArguments, UndoMode, UndoRequest, UndoSelection};
+use super::assumed::evidence::Evidence;
 use super::checking::confirmations::{self, Confirmation};
 use super::checking::conflicts::Conflicts;
 use super::checking::consent::{ConsentChange, ConsentCheck};
@@ -15,6 +16,7 @@ use super::checking::violations::{self, DeferredViolations};
 use super::decisions::Decisions;
 use super::outcome::UndoneRow;
 use super::reading::activity::LogActivity;
+use super::reading::entry_cache::EntryCache;
 use super::reading::responsible::ResponsibleEntries;
 use super::reading::{already_undone, entries, entry_list, log_tables, used_entries};
 use super::revert::overview::RequestOverview;
@@ -26,9 +28,10 @@ use super::{assumed, guards};
 use crate::engines::audit::Source;
 use crate::engines::audit::layout::EntryLayout;
 use crate::error::{self, undo as errors};
-use crate::pg::{query, transaction};
 use crate::pg::transaction::subtransaction::{attempt_or_discard, attempt_unless_locked};
+use crate::pg::{query, transaction};
 use pgrx::pg_sys::Oid;
+use std::cell::OnceCell;
 
 #[derive(Default)]
 pub struct UndoResult {
@@ -97,8 +100,11 @@ struct SelectedTransactions<'a> {
     /// The context with which the undo's own writes are audited.
     context: String,
     arguments: UndoArguments,
+    cache: EntryCache,
     /// Only a revert has it.
     overview: Option<RequestOverview>,
+    /// The first attempt of a revert fills it.
+    evidence: OnceCell<Evidence>,
 }
 
 impl<'a> SelectedTransactions<'a> {
@@ -126,7 +132,13 @@ impl<'a> SelectedTransactions<'a> {
         };
 
         let arguments = UndoArguments::resolve(&layout, request, &entry_ids);
-        let read_overview = || RequestOverview::read(&layout, request, &arguments, &entry_ids);
+        let cache = if is_revert {
+            EntryCache::for_revert()
+        } else {
+            EntryCache::default()
+        };
+        let read_overview =
+            || RequestOverview::read(&layout, request, &arguments, &cache, &entry_ids);
         SelectedTransactions {
             overview: is_revert.then(|| writer::in_context(&context, read_overview)),
             request,
@@ -134,6 +146,8 @@ impl<'a> SelectedTransactions<'a> {
             entry_ids,
             context,
             arguments,
+            cache,
+            evidence: OnceCell::new(),
         }
     }
 
@@ -147,7 +161,13 @@ impl<'a> SelectedTransactions<'a> {
         let count = self.entry_ids.len();
         let mut attempt = UndoAttempt {
             selected: self,
-            decisions: Decisions::new(request, arguments, self.overview.as_ref(), staying),
+            decisions: Decisions::new(
+                request,
+                arguments,
+                self.overview.as_ref(),
+                &self.evidence,
+                staying,
+            ),
             activity: LogActivity::new(layout),
             consents: Vec::new(),
             derived: DerivedConsents::default(),
@@ -169,6 +189,7 @@ impl<'a> SelectedTransactions<'a> {
                 layout,
                 request,
                 arguments,
+                &self.cache,
                 entry,
                 &mut conflicts,
                 &writer.sent,

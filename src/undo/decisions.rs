@@ -31,6 +31,7 @@ use crate::engines::audit::Operation;
 use crate::engines::audit::entry::EntryOrigin;
 use crate::error::{self, undo as errors};
 use pgrx::pg_sys::panic::ErrorReport;
+use std::cell::OnceCell;
 use std::collections::HashSet;
 
 pub struct Decisions<'a> {
@@ -39,7 +40,7 @@ pub struct Decisions<'a> {
     /// Only a revert has it.
     overview: Option<&'a RequestOverview>,
     /// In a revert, the references without a constraint that the log proves.
-    evidence: Option<&'a Evidence>,
+    evidence: &'a OnceCell<Evidence>,
     /// The number of newer transactions that the call has undone.
     position: usize,
     /// The call has older transactions left to undo after the current one.
@@ -69,13 +70,14 @@ impl<'a> Decisions<'a> {
         request: &'a UndoRequest<'a>,
         arguments: &'a UndoArguments,
         overview: Option<&'a RequestOverview>,
+        evidence: &'a OnceCell<Evidence>,
         staying: &'a mut StayingRows,
     ) -> Decisions<'a> {
         Decisions {
             request,
             arguments,
             overview,
-            evidence: None,
+            evidence,
             position: 0,
             has_older: false,
             staying,
@@ -122,7 +124,8 @@ impl<'a> Decisions<'a> {
         if let Some(overview) = self.overview {
             // Search the log once the first rows are locked. Their locks may have waited for a
             // comment that updated a post's counter.
-            self.evidence = Some(overview.assumed.evidence(undo.layout, overview));
+            self.evidence
+                .get_or_init(|| Evidence::find(undo.layout, overview));
             self.leave_for_revert(undo, &planned, writer, overview);
             self.keep_later_values(undo, &planned, writer, overview);
         } else {
@@ -212,6 +215,9 @@ impl<'a> Decisions<'a> {
         }
 
         for (index, own) in by_table(&writer.writes) {
+            if own.iter().all(|one| one.operation != Operation::Delete) {
+                continue;
+            }
             let target = &writer.targets[index];
             let stay = if writer.derived_tables.contains(&target.table.oid) {
                 Stay::new(StayReason::Consent)
@@ -377,7 +383,7 @@ impl<'a> Decisions<'a> {
             let mut has_omitted = false;
             if conflicts.is_empty() && !conflicts.has_staying() {
                 has_omitted = self.avoid_violations(writer);
-                if let Some(evidence) = self.evidence {
+                if let Some(evidence) = self.evidence.get() {
                     let referenced = evidence.referenced_rows(writer, self.position, self.staying);
                     self.staying.add(referenced);
                 }

@@ -10,6 +10,7 @@ use super::planning::plan::{self, ErasedRow};
 use super::planning::target::UndoTarget;
 use super::planning::write::{self, UndoWrite};
 use super::reading::entries::{self, LogPosition, LoggedTransaction, UndoEntry};
+use super::reading::entry_cache::EntryCache;
 use super::reading::later_entries::LaterEntries;
 use super::reading::packed_row::PackedRow;
 use super::reading::{already_undone, log_tables};
@@ -66,6 +67,7 @@ impl<'a> Undo<'a> {
         layout: &'a EntryLayout,
         request: &UndoRequest,
         arguments: &UndoArguments,
+        cache: &EntryCache,
         entry: &str,
         conflicts: &mut Conflicts,
         sent: &warnings::SentWarnings,
@@ -73,7 +75,7 @@ impl<'a> Undo<'a> {
         let (log, table) = (&layout.log, request.target);
         let is_callers_entry = matches!(request.selection, UndoSelection::Entry(_));
         let is_revert = request.mode == UndoMode::Revert;
-        let named = entries::by_id(layout, entry);
+        let named = cache.by_id(layout, entry);
         let origin = named.as_ref().map(|named| &*named.origin);
         let transaction = origin.and_then(LoggedTransaction::of);
         let is_undone = transaction
@@ -89,7 +91,8 @@ impl<'a> Undo<'a> {
 
         // Refuse an entry that does not exist, or that the caller passed with the wrong table. A
         // revert accepts any entry of the transaction, and its target can be the log.
-        let tables = log_tables::all(log);
+        let scope = LogScope::of(log.table);
+        let tables = log_tables::audited_in(&scope);
         let own = tables.iter().position(|one| one.includes(table));
         let is_own = origin
             .is_some_and(|one| one.table.is_none() || table_index_of_entry(&tables, one) == own);
@@ -112,12 +115,12 @@ impl<'a> Undo<'a> {
             log.table,
             vec![FxBuildHasher.hash_one(&transaction.id) as i64],
         );
-        let mut entries = entries::of_transaction(layout, entry);
+        let mut entries = cache.of_transaction(layout, &named);
         if is_callers_entry && is_own && entries::may_be_meant_as_key(layout, &named, &entries) {
             sent.warn_once(errors::entry_or_key(entry, &table_name(table)));
         }
 
-        let unaudited = remove_skipped(&mut entries, &tables, arguments, conflicts);
+        let unaudited = remove_skipped(&mut entries, &scope, &tables, arguments, conflicts);
         if let UndoSelection::Context(context) = request.selection {
             let mut contexts = entries
                 .iter()
@@ -376,11 +379,11 @@ impl<'a> Undo<'a> {
 /// that is no longer `audited`. A revert gets these as the result, and an undo as a conflict.
 fn remove_skipped(
     entries: &mut Vec<UndoEntry>,
+    scope: &LogScope,
     audited: &[Rc<ListedTable>],
     arguments: &UndoArguments,
     conflicts: &mut Conflicts,
 ) -> Vec<(RelationName, UndoEntry)> {
-    let scope = LogScope::of(arguments.log);
     let mut find_removed_table = |origin: &EntryOrigin| {
         let table = arguments.table_of(&scope.tables, origin)?;
         if arguments.skip.contains(&table) {

@@ -14,15 +14,14 @@ use crate::engines::audit::{self, IGNORE_REFERENCES, has_pseudonym, name_list};
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{self, Column, columns, constraints};
-use crate::pg::owner_rights::as_owner;
 use crate::pg::claims;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Record};
 use crate::text::secret::words;
 use crate::text::table_name::{spellings, spells_table};
 use crate::undo::planning::column::INTEGERS;
+use crate::undo::planning::target::ParentKey;
 use crate::undo::reading::packed_row::PackedRow;
-use crate::undo::revert::overview::ParentKey;
-use crate::undo::writing::writer::UndoWriter;
 use pgrx::pg_sys::{INT8OID, Oid, TEXTOID, UUIDOID};
 use std::cell::{OnceCell, RefCell};
 use std::cmp::Reverse;
@@ -135,16 +134,27 @@ impl ReferenceFinder {
         }
     }
 
-    /// `writer` supplies the foreign keys and rollups of the database.
-    pub fn of(&mut self, table: &ListedTable, writer: &UndoWriter) -> Vec<Rc<AssumedReference>> {
+    /// `constrained_to` returns the table that a column references through a real foreign key.
+    /// `derived` has the rollups of the database.
+    pub fn of(
+        &mut self,
+        table: &ListedTable,
+        constrained_to: &dyn Fn(&String) -> Option<Oid>,
+        derived: &[DerivedData],
+    ) -> Vec<Rc<AssumedReference>> {
         if !self.known.contains_key(&table.oid) {
-            let found = self.find(table, writer);
+            let found = self.find(table, constrained_to, derived);
             self.known.insert(table.oid, found);
         }
         self.known[&table.oid].clone()
     }
 
-    fn find(&self, table: &ListedTable, writer: &UndoWriter) -> Vec<Rc<AssumedReference>> {
+    fn find(
+        &self,
+        table: &ListedTable,
+        constrained_to: &dyn Fn(&String) -> Option<Oid>,
+        derived: &[DerivedData],
+    ) -> Vec<Rc<AssumedReference>> {
         let (Some(schema), Some(recording)) = (self.schemas.get(&table.oid), &table.recording)
         else {
             return Vec::new();
@@ -152,13 +162,6 @@ impl ReferenceFinder {
         let mut logged = columns::all(table.oid);
         logged.retain(|column| column.generated.is_none() && !recording.excludes(&column.name));
 
-        let constrained_to = |name: &String| {
-            let mut keys = writer.keys.iter();
-            keys.find(|key| {
-                key.child_columns.contains(name) && table.includes(key.constraint.table)
-            })
-            .map(|key| key.constraint.referenced)
-        };
         let mut ids: Vec<_> = logged.iter().filter_map(IdColumn::of).collect();
         let is_content_type = |id: &mut IdColumn| match constrained_to(id.name) {
             Some(parent) => RelationName::of(parent).is_some_and(|it| it.relation == CONTENT_TYPES),
@@ -168,9 +171,7 @@ impl ReferenceFinder {
         ids.retain(|id| {
             constrained_to(id.name).is_none()
                 && !self.ignored.contains(&(table.oid, id.name.clone()))
-                && !writer
-                    .derived
-                    .contains(&DerivedData::Column(table.oid, id.name.clone()))
+                && !derived.contains(&DerivedData::Column(table.oid, id.name.clone()))
         });
         if ids.is_empty() {
             return Vec::new();

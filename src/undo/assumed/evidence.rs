@@ -7,7 +7,6 @@
 
 use super::AssumedKeys;
 use super::columns::AssumedReference;
-use crate::engines::audit::image::plain_text;
 use crate::engines::audit::layout::EntryLayout;
 use crate::engines::audit::scope::ListedTable;
 use crate::engines::audit::spec::Recording;
@@ -17,10 +16,10 @@ use crate::pg::query::Snapshot;
 use crate::undo::checking::staying::StayingRows;
 use crate::undo::planning::plan;
 use crate::undo::planning::stay::{Stay, StayCause, StayReason};
-use crate::undo::planning::target::{UndoRowId, UndoTarget};
+use crate::undo::planning::target::{ParentKey, UndoRowId, UndoTarget};
 use crate::undo::reading::entries::{self, LogPosition, UndoEntry};
 use crate::undo::reading::packed_row::PackedRow;
-use crate::undo::revert::overview::{ParentKey, RequestOverview};
+use crate::undo::revert::overview::RequestOverview;
 use crate::undo::writing::writer::UndoWriter;
 use pgrx::pg_sys::Oid;
 use std::collections::{HashMap, HashSet};
@@ -29,8 +28,6 @@ use std::rc::Rc;
 #[derive(Default)]
 pub struct Evidence {
     children: Vec<LoggedChildren>,
-    /// The table and the primary key as text of each parent that another transaction has deleted.
-    deleted: HashSet<(Oid, String)>,
 }
 
 /// The rows that were made to reference one of the request's inserted rows through one column.
@@ -54,13 +51,17 @@ struct LoggedChild {
 }
 
 impl Evidence {
-    pub fn find(keys: &AssumedKeys, layout: &EntryLayout, overview: &RequestOverview) -> Evidence {
+    /// Also tells the request's keys which parents were deleted. Call this before the revert's first
+    /// write, so that the rows which its own triggers write do not count.
+    pub fn find(layout: &EntryLayout, overview: &RequestOverview) -> Evidence {
+        let keys = &overview.assumed;
         let mut evidence = Evidence::default();
         if let Some(start) = keys.start {
             // Only the latest snapshot shows what others have committed while the call waited.
             Snapshot::Latest.run(|| {
                 evidence.find_children(keys, layout, start, overview);
-                evidence.find_deleted(keys, layout, start, overview);
+                keys.deleted
+                    .get_or_init(|| Self::deleted_parents(keys, layout, start, overview));
             });
         }
         evidence
@@ -99,13 +100,12 @@ impl Evidence {
 
     /// The request's own deletions do not count. If it deleted a post, and its comments in a second
     /// transaction, the comments are restored first. They stay with the post if that cannot return.
-    fn find_deleted(
-        &mut self,
+    fn deleted_parents(
         keys: &AssumedKeys,
         layout: &EntryLayout,
         start: LogPosition,
         overview: &RequestOverview,
-    ) {
+    ) -> HashSet<(Oid, String)> {
         let mut tables = keys.tables.clone();
         tables.retain(|table| keys.needed_parents.contains(&table.oid));
         let key_columns: HashMap<_, _> = tables
@@ -113,22 +113,17 @@ impl Evidence {
             .map(|table| (table.oid, constraints::key_columns(table.oid)))
             .collect();
 
+        let mut deleted = HashSet::new();
         let mut add = |table: &ListedTable, entry: UndoEntry| {
             let in_image = entry
                 .old
                 .and_then(|old| old.key_text(&key_columns[&table.oid]));
             if overview.position_of(&entry.origin).is_none() {
-                self.deleted
-                    .extend(in_image.or(entry.key).map(|key| (table.oid, key)));
+                deleted.extend(in_image.or(entry.key).map(|key| (table.oid, key)));
             }
         };
         entries::each_since(layout, &tables, start, Some(Operation::Delete), &mut add);
-    }
-
-    /// `key` has the single column of the table's primary key.
-    pub fn is_deleted(&self, table: Oid, key: &PackedRow) -> bool {
-        let mut values = key.iter();
-        values.any(|(_, value)| self.deleted.contains(&(table, plain_text(value))))
+        deleted
     }
 
     /// Returns the rows that `writer` must not delete, because other rows still reference them.

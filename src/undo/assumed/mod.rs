@@ -4,7 +4,7 @@
 //! `target_id`. PostgreSQL would let the revert delete that post. So the revert *assumes* a key:
 //!
 //! 1. [`columns`] recognizes such columns by their names.
-//! 2. While the revert reads the request, [`AssumedKeys`] adds a key for each table that the
+//! 2. While the revert reads the request, [`AssumedKeys`] adds a [`key`] for each table that the
 //!    request's rows reference. The usual checks then decide `parent missing` and
 //!    `stays with parent`, as for a real key.
 //! 3. A name proves nothing: an old `wordpress_post_id` can equal the id of a new post. So
@@ -15,64 +15,26 @@
 
 pub mod columns;
 pub mod evidence;
+pub mod key;
 
 use super::outcome::UndoneRow;
+use super::planning::target::ParentKey;
 use super::planning::write::{UndoWrite, by_table};
 use super::reading::entries::LogPosition;
-use super::reading::packed_row::PackedRow;
-use super::revert::overview::{ParentKey, RequestOverview};
 use super::transaction::Undo;
 use super::warnings::SentWarnings;
 use super::writing::constraints::TargetForeignKey;
 use super::writing::writer::UndoWriter;
-use crate::engines::audit::layout::EntryLayout;
 use crate::engines::audit::scope::ListedTable;
 use crate::engines::audit::{IGNORE_REFERENCES, Operation, name_list, table_name};
 use crate::error::undo as errors;
 use crate::pg::catalog::constraints::ForeignKey;
 use crate::pg::catalog::quote_ident;
-use columns::{AssumedReference, ParentTable, ReferenceFinder};
-use evidence::Evidence;
+use columns::{AssumedReference, ReferenceFinder};
+use key::{AssumedKey, DeletedParents};
 use pgrx::pg_sys::Oid;
-use std::cell::OnceCell;
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::rc::Rc;
-
-/// Restricts a reference to one of its parent tables, in a [`TargetForeignKey`].
-#[derive(Clone)]
-pub struct AssumedKey {
-    pub reference: Rc<AssumedReference>,
-    parent: Rc<ParentTable>,
-    evidence: Rc<OnceCell<Evidence>>,
-}
-
-impl AssumedKey {
-    /// Returns the primary key that a row references, if it is one of this key's parent table.
-    pub fn parent_of<'a>(&self, value: impl Fn(&str) -> Option<&'a str>) -> Option<PackedRow> {
-        let (table, key) = self.reference.parent(value)?;
-        (table == self.parent.oid).then_some(key)
-    }
-
-    /// Checks whether another transaction has deleted the row with this key since the request began.
-    pub fn is_parent_deleted(&self, key: &PackedRow) -> bool {
-        let evidence = self.evidence.get();
-        evidence.is_some_and(|evidence| evidence.is_deleted(self.parent.oid, key))
-    }
-
-    fn to_foreign_key(&self, set_null: &[(Oid, String)]) -> TargetForeignKey {
-        let mut key = TargetForeignKey {
-            constraint: ForeignKey::assumed(self.reference.table, self.parent.oid),
-            child_target: None,
-            parent_target: None,
-            child_columns: self.reference.columns.clone(),
-            parent_columns: vec![self.parent.key.clone()],
-            nulled_columns: Vec::new(),
-            assumed: Some(self.clone()),
-        };
-        key.add_nulled_columns(set_null);
-        key
-    }
-}
 
 /// What a revert knows about assumed keys. It is the same in all attempts of a call.
 pub struct AssumedKeys {
@@ -90,7 +52,7 @@ pub struct AssumedKeys {
     /// The rows that the request inserted into the tables to which a reference can lead.
     inserted: HashSet<ParentKey>,
     start: Option<LogPosition>,
-    evidence: Rc<OnceCell<Evidence>>,
+    deleted: DeletedParents,
 }
 
 impl AssumedKeys {
@@ -104,7 +66,7 @@ impl AssumedKeys {
             incoming: Vec::new(),
             inserted: HashSet::new(),
             start: None,
-            evidence: Rc::default(),
+            deleted: Rc::default(),
         }
     }
 
@@ -138,8 +100,17 @@ impl AssumedKeys {
     }
 
     pub fn references_of(&mut self, table: Oid, writer: &UndoWriter) -> Vec<Rc<AssumedReference>> {
-        let listed = self.tables.iter().find(|one| one.oid == table);
-        listed.map_or_else(Vec::new, |listed| self.finder.of(listed, writer))
+        let Some(listed) = self.tables.iter().find(|one| one.oid == table) else {
+            return Vec::new();
+        };
+        let constrained_to = |name: &String| {
+            let mut keys = writer.keys.iter();
+            keys.find(|key| {
+                key.child_columns.contains(name) && listed.includes(key.constraint.table)
+            })
+            .map(|key| key.constraint.referenced)
+        };
+        self.finder.of(listed, &constrained_to, &writer.derived)
     }
 
     /// Adds a key for each table that `reference` has as its parent before or after the `writes`.
@@ -174,7 +145,7 @@ impl AssumedKeys {
                     self.keys.push(AssumedKey {
                         reference: reference.clone(),
                         parent,
-                        evidence: self.evidence.clone(),
+                        deleted: self.deleted.clone(),
                     });
                 }
             }
@@ -188,21 +159,14 @@ impl AssumedKeys {
         }
 
         let mut is_referenced = false;
-        for child in &self.tables {
-            for reference in self.finder.of(child, writer) {
-                if reference
-                    .parent_tables()
-                    .iter()
-                    .any(|parent| parent.oid == table)
-                {
-                    is_referenced = true;
-                    if !self
-                        .incoming
-                        .iter()
-                        .any(|known| Rc::ptr_eq(known, &reference))
-                    {
-                        self.incoming.push(reference);
-                    }
+        for child in self.tables.clone() {
+            for reference in self.references_of(child.oid, writer) {
+                if reference.parent_tables().iter().all(|one| one.oid != table) {
+                    continue;
+                }
+                is_referenced = true;
+                if !self.incoming.iter().any(|one| Rc::ptr_eq(one, &reference)) {
+                    self.incoming.push(reference);
                 }
             }
         }
@@ -212,17 +176,20 @@ impl AssumedKeys {
 
     /// `set_null` has the columns to treat as ON DELETE SET NULL.
     pub fn foreign_keys(&self, set_null: &[(Oid, String)]) -> Vec<TargetForeignKey> {
-        self.keys
-            .iter()
-            .map(|key| key.to_foreign_key(set_null))
-            .collect()
-    }
-
-    /// Searches the log at the first call. That must precede the revert's first write, so that rows
-    /// which its own triggers write do not count.
-    pub fn evidence(&self, layout: &EntryLayout, overview: &RequestOverview) -> &Evidence {
-        self.evidence
-            .get_or_init(|| Evidence::find(self, layout, overview))
+        let to_foreign_key = |assumed: &AssumedKey| {
+            let mut key = TargetForeignKey {
+                constraint: ForeignKey::assumed(assumed.reference.table, assumed.parent.oid),
+                child_target: None,
+                parent_target: None,
+                child_columns: assumed.reference.columns.clone(),
+                parent_columns: vec![assumed.parent.key.clone()],
+                nulled_columns: Vec::new(),
+                assumed: Some(assumed.clone()),
+            };
+            key.add_nulled_columns(set_null);
+            key
+        };
+        self.keys.iter().map(to_foreign_key).collect()
     }
 }
 

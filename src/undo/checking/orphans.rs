@@ -101,7 +101,7 @@ pub fn missing_parent(key: &TargetForeignKey, write: &UndoWrite) -> Stay {
         row,
         columns: key.parent_columns.clone(),
     };
-    Stay::caused_by(StayReason::ParentMissing, cause).through(key)
+    Stay::caused_by(StayReason::ParentMissing, cause).through(key.assumed.as_ref())
 }
 
 /// Returns each foreign key of a written table, with that table, if a lookup of the logged values

@@ -9,12 +9,12 @@
 use super::erased::{new_parent, parent_of};
 use crate::engines::audit::Operation;
 use crate::undo::planning::stay::{Stay, StayCauses, StayReason, joined_causes};
-use crate::undo::planning::target::{UndoRowId, UndoTarget};
+use crate::undo::planning::target::{ParentKey, UndoRowId, UndoTarget};
 use crate::undo::planning::write::UndoWrite;
 use crate::undo::reading::later_entries::LaterEntries;
 use crate::undo::reading::packed_row::PackedRow;
 use crate::undo::revert::json_keys::KeyPath;
-use crate::undo::revert::overview::{ParentKey, TargetFamily};
+use crate::undo::revert::overview::TargetFamily;
 use crate::undo::writing::constraints::TargetForeignKey;
 use crate::undo::writing::writer::UndoWriter;
 use pgrx::pg_sys::Oid;
@@ -192,7 +192,9 @@ impl StayingRows {
         let parent = (key.constraint.referenced, values);
         let causes = self.undeleted.get(&parent)?;
         let follows = self.family.follows(&target.id_of(&write.expected), &parent);
-        follows.then(|| Stay::sharing(StayReason::WithParent, causes.clone()).through(key))
+        follows.then(|| {
+            Stay::sharing(StayReason::WithParent, causes.clone()).through(key.assumed.as_ref())
+        })
     }
 
     /// Returns a stay for the columns of `key`, if `write` would make them reference a row that is
@@ -203,7 +205,7 @@ impl StayingRows {
         }
         let parent = (key.constraint.referenced, new_parent(key, write)?);
         let causes = self.unrestored.get(&parent)?.clone();
-        let stay = Stay::sharing(StayReason::WithParent, causes).through(key);
+        let stay = Stay::sharing(StayReason::WithParent, causes).through(key.assumed.as_ref());
         Some(stay.of_columns(key.child_columns.clone()))
     }
 

@@ -83,7 +83,9 @@ pub fn find(writer: &UndoWriter) -> Vec<UndoViolation> {
     let mut first = 0;
     for (table, own) in by_table(&writer.writes) {
         if writer.targets[table].is_reverted() {
-            for (index, stay) in checks::violations(&writer.targets[table], own, &limits) {
+            let target = &writer.targets[table];
+            for (index, stay) in checks::violations(target, own, |one| limits.includes(target, one))
+            {
                 add(first + index, stay, "it violates a constraint".to_owned());
             }
         }

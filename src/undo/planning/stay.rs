@@ -6,8 +6,8 @@
 
 use super::target::UndoTarget;
 use crate::undo::assumed::columns::AssumedReference;
+use crate::undo::assumed::key::AssumedKey;
 use crate::undo::reading::packed_row::PackedRow;
-use crate::undo::writing::constraints::TargetForeignKey;
 use pgrx::pg_sys::Oid;
 use rustc_hash::FxHashSet;
 use std::rc::Rc;
@@ -121,9 +121,8 @@ impl Stay {
     }
 
     /// Records the key on which the reason depends, if that key is only assumed.
-    pub fn through(mut self, key: &TargetForeignKey) -> Stay {
-        self.assumed
-            .extend(key.assumed.iter().map(|one| one.reference.clone()));
+    pub fn through(mut self, key: Option<&AssumedKey>) -> Stay {
+        self.assumed.extend(key.map(|key| key.reference.clone()));
         self
     }
 

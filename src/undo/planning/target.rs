@@ -48,6 +48,9 @@ pub struct UndoRowId {
     pub key: PackedRow,
 }
 
+/// A table, and values of its columns that a foreign key references.
+pub type ParentKey = (Oid, PackedRow);
+
 pub struct UndoTarget {
     pub table: Table,
     /// The schema-qualified name, quoted for use in SQL.

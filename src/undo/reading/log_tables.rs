@@ -11,7 +11,11 @@ use std::rc::Rc;
 
 /// Returns the tables that are currently audited in `log`, without their partitions, in OID order.
 pub fn all(log: &Log) -> Vec<Rc<ListedTable>> {
-    let mut tables = LogScope::of(log.table).tables.clone();
+    audited_in(&LogScope::of(log.table))
+}
+
+pub fn audited_in(scope: &LogScope) -> Vec<Rc<ListedTable>> {
+    let mut tables = scope.tables.clone();
     tables.retain(|table| table.recording.is_some());
     tables
 }

@@ -5,11 +5,13 @@
 //! column names. [`later_entries`] searches for the changes of other transactions, and
 //! [`responsible`] finds the entries that a revert reports as being in its way.
 //! [`waiting_entries`] finds those that count as erased, because their person was deleted.
+//! A revert can start from an [`entry_list`], and keeps small transactions in an [`entry_cache`].
 //! At the end of a call, [`used_entries`] detects a concurrent erasure.
 
 pub mod activity;
 pub mod already_undone;
 pub mod entries;
+pub mod entry_cache;
 pub mod entry_list;
 pub mod later_entries;
 pub mod log_tables;

@@ -12,7 +12,6 @@ use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::undo::planning::stay::{Stay, StayCause, StayReason};
 use crate::undo::planning::target::UndoTarget;
 use crate::undo::planning::write::UndoWrite;
-use crate::undo::writing::rollup_limits::AffectedLimits;
 use pgrx::pg_sys::Oid;
 
 /// Omits the constraints that use the whole row or a system column. `conenforced` exists only
@@ -30,11 +29,11 @@ pub struct CheckConstraint {
 }
 
 /// Returns the index of each violating write among one table's `writes`, with the constraint's
-/// columns. Whether an UPDATE violates one of the `limits` shows only once its rollups are applied.
+/// columns. Whether an UPDATE violates a limit on a rollup shows only once that rollup is applied.
 pub fn violations(
     target: &UndoTarget,
     writes: &[UndoWrite],
-    limits: &AffectedLimits,
+    is_rollup_limit: impl Fn(&CheckConstraint) -> bool,
 ) -> Vec<(usize, Stay)> {
     let mut found = Vec::new();
     if writes
@@ -57,7 +56,7 @@ pub fn violations(
 
     for check in CheckConstraint::all(target.table.oid) {
         let mut own = check.violations(target, writes);
-        if limits.includes(target, &check) {
+        if is_rollup_limit(&check) {
             own.retain(|(index, _)| writes[*index].operation != Operation::Update);
         }
         found.extend(own);

@@ -15,9 +15,10 @@ use crate::undo::arguments::{UndoArguments, UndoRequest};
 use crate::undo::assumed::AssumedKeys;
 use crate::undo::checking::conflicts::Conflicts;
 use crate::undo::checking::erased::parent_of;
-use crate::undo::planning::target::{UndoRowId, UndoTarget};
+use crate::undo::planning::target::{ParentKey, UndoRowId, UndoTarget};
 use crate::undo::planning::write::{UndoWrite, by_table};
 use crate::undo::reading::entries::LoggedTransaction;
+use crate::undo::reading::entry_cache::EntryCache;
 use crate::undo::reading::log_tables;
 use crate::undo::reading::packed_row::PackedRow;
 use crate::undo::transaction::Undo;
@@ -25,9 +26,6 @@ use crate::undo::writing::writer::UndoWriter;
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::rc::Rc;
-
-/// A table, and values of its columns that a foreign key references.
-pub type ParentKey = (Oid, PackedRow);
 
 pub struct RequestOverview {
     /// `None` if the caller has passed the audit log.
@@ -45,6 +43,7 @@ impl RequestOverview {
         layout: &EntryLayout,
         request: &UndoRequest,
         arguments: &UndoArguments,
+        cache: &EntryCache,
         entry_ids: &[String],
     ) -> RequestOverview {
         let has_target = request.target != layout.log.table;
@@ -64,6 +63,7 @@ impl RequestOverview {
                 layout,
                 request,
                 arguments,
+                cache,
                 entry,
                 &mut conflicts,
                 &writer.sent,

@@ -11,7 +11,7 @@ use crate::pg::catalog::{self};
 use crate::pg::query::{self, Repeated};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
-use crate::undo::assumed::AssumedKey;
+use crate::undo::assumed::key::AssumedKey;
 use crate::undo::planning::target::{UndoTarget, numbered_elements};
 use crate::undo::planning::write::UndoWrite;
 use crate::undo::reading::packed_row::PackedRow;
