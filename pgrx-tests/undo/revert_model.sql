@@ -148,4 +148,14 @@ BEGIN
     END LOOP;
 END $$;
 
+-- The seed does not fix the rounds, because a vacuum changes the order of the rows. So play on until the rare outcomes have occurred.
+CREATE PROCEDURE play_until(wanted text[]) LANGUAGE plpgsql AS $$
+BEGIN
+    FOR round IN 1 .. 300 LOOP
+        EXIT WHEN wanted <@ ARRAY(TABLE outcomes);
+        CALL play(1);
+    END LOOP;
+    PERFORM test.holds(array_agg(DISTINCT outcome) @> wanted, array_agg(DISTINCT outcome)::text) FROM outcomes;
+END $$;
+
 SET client_min_messages = error;

@@ -11,5 +11,4 @@ RESET ROLE;
 SELECT set_option('boards', 'record', 'rows'), set_option('topics', 'record', 'rows');
 SET ROLE authenticated;
 CALL play(test.short_or_long(20, 400));
-SELECT test.holds(array_agg(DISTINCT outcome) @> '{reverted, partly reverted, changed since, deleted since, value taken, stays with parent, stays with transaction}',
-                  array_agg(DISTINCT outcome)::text) FROM outcomes;
+CALL play_until('{reverted, partly reverted, changed since, deleted since, value taken, stays with parent, stays with transaction}');

@@ -14,4 +14,4 @@ SET ROLE authenticated;
 CALL play(test.short_or_long(20, 400));
 RESET ROLE;
 SELECT test.equal(count(*), 0, 'wrong sums') FROM verify_counters('boards');
-SELECT test.holds(array_agg(DISTINCT outcome) @> '{reverted, changed since}', array_agg(DISTINCT outcome)::text) FROM outcomes;
+CALL play_until('{reverted, changed since}');

@@ -12,4 +12,4 @@ RESET ROLE;
 SELECT set_option('boards', 'record', 'rows'), set_option('topics', 'record', 'rows');
 SET ROLE authenticated;
 CALL play(test.short_or_long(5, 200));
-SELECT test.holds(array_agg(DISTINCT outcome) @> '{still referenced, parent missing, stays with parent}', array_agg(DISTINCT outcome)::text) FROM outcomes;
+CALL play_until('{still referenced, parent missing, stays with parent}');
