@@ -70,17 +70,23 @@ $$Reverts a request or a transaction, keeps all later changes, and reports what 
 It decides each value alone, and each key of a `jsonb` object. A column that ends in `id` stays together with the columns that
 begin with the same word. An UPDATE omits only the columns of a constraint that it would violate. A restored row gets NULL for
 a missing parent only under ON DELETE SET NULL. If a row is not removed or not restored, neither are its children.
+A column without a foreign key counts as one if its name or its type column suggests a table, the log shows that the reference
+was written or its parent deleted since the request began, and the log's option `ignore_references` does not list it.
+A warning reports each such column that makes something stay.
 A partial revert raises a warning. Privileges, rollups, bookkeeping columns and the other warnings are as in `undo_transaction`.
 
 Arguments:
 - target: The table that the request was about. If none of a transaction's changes to it can be reverted, the whole
   transaction stays, and the same holds for the whole call. If rows were inserted or deleted there, only these count. Its inserted
-  rows and their descendants are removed even if another parent of theirs stays, such as a tag. Pass the audit log to disable
+  rows and their descendants are removed even if another parent of theirs stays, such as a tag or a parent page. Pass the audit log to disable
   these rules.
-- entry: An `entry` of `audit_feed` or `audit_history`, which selects its transaction. Pass either `entry` or `context`.
+- entry: An `entry` of `audit_feed` or `audit_history`, which selects its transaction, or a list such as `'{7,8,12}'`, whose
+  transactions are reverted as one request. Pass either `entry` or `context`.
 - context: A value of `community_core.audit_context`. Its transactions are reverted in all tables of the log, newest first.
 - dry_run: If true, the call writes, rolls back, and returns the same result as a real call. It needs no confirmation.
+  If nothing is left to revert, it raises the real call's error as a warning.
 - confirm: Must contain each value of the result's column `confirm_with`. An item that is not needed is ignored.
+  An item such as `set null pages.updated_by_id` treats that key as ON DELETE SET NULL, also in a dry run.
 
 Returns: For each changed row and transaction, a line for each reason why something stays, and a line for what is written. What
 stays comes first. `action` is `restore`, `remove` or `update`, and `columns` lists the columns that the line is about.
@@ -94,7 +100,9 @@ Errors:
 - 22001: An argument is too long.
 - 22004: `target`, `dry_run`, `confirm` or one of its elements is NULL.
 - 22023: The call has both `entry` and `context`, or neither. The entry or context is unknown, or the request did not change
-  `target`. An item of `confirm` is not a confirmation.
+  `target`. A list of entries is empty or malformed. An item of `confirm` is not a confirmation, or its column is no nullable key.
+- 23514: The restored rows would violate a CHECK constraint on a rollup.
+- 40001: A concurrent transaction has erased an entry of the request. Repeat the call.
 - 42501: The caller lacks a privilege, or row-level security hides an entry or a row of the request.
 - 55000: A confirmation is missing. Something stays, and nothing else is left to revert. The context shares a transaction with
   another context. A consent would be restored, and the caller does not own its table, or a rollup or trigger restores it. The
@@ -108,6 +116,54 @@ COMMIT;
 RESET community_core.audit_context;
 SELECT table_name, key, action, outcome
 FROM community_core.revert_changes('customers', context => 'request 5f2c');
+$$;
+COMMENT ON FUNCTION undo_transaction(regclass, text) IS
+$$Undoes the changes that one transaction made to the tables of an audit log.
+
+It reverts the net change of each row, with the caller's privileges and under row-level security, and changes everything or
+nothing. Its writes are audited, so an undo can be undone. Their context is `undo of entry <entry>`, unless the session has
+set one. To preview an undo, roll it back. If later changes conflict with it, the error lists them, and `revert_changes` can
+revert the other changes.
+
+Rollups and generated columns are recomputed, and identity keys get their former values. A rollup that a CHECK constraint reads
+is applied once, after all writes. Bookkeeping columns, such as
+`updated_at` and `lock_version`, never cause a conflict, and each UPDATE increases `lock_version`. In a restored row, a column that was added since gets the value that
+its migration gave to the other rows. The rows of a deleted and erased person are excluded, as are the rows that reference them.
+
+A warning counts the excluded rows. Other warnings report columns that may not be restored exactly, unaudited tables that
+reference a restored row, secrets that remain unchanged in updated rows, and other logs with entries of the transaction.
+It also warns if it keeps matches that the transaction created, or reverts a person's own change to a column that their consent reads.
+Further warnings report a restored `oid`, whose large object may be gone, and a tree that was already inconsistent.
+
+Arguments:
+- target: An audited table. The caller needs SELECT on its log, and the privileges for each write on each table.
+- entry: An `entry` of `audit_history` or `audit_feed` for this table. It is not the key of a row.
+
+Returns: One row for each row that it wrote: the `table_name`, the `key`, and the `operation` that it applied. A table without
+a primary key has a NULL `key`. If the current transaction has already undone this transaction, there are no rows.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The table is not audited, or has no such entry.
+- 23502: A deleted row has no value for a NOT NULL column. Any other constraint raises its usual error.
+- 40001: A concurrent transaction has erased one of the entries. Repeat the call.
+- 42501: The caller lacks a privilege, or row-level security hides an entry or a row of the transaction.
+- 54000: The undo would need more than 4 GB of memory.
+- 55000: A column to write has changed since, a primary key is in use, newer rows reference a row to delete, or a trigger
+  changed a written value. The undo would restore a consent to group statistics, or a yes in a mutual choice, or would break
+  a tree. `revert_changes` and `undo_changes` accept a confirmation for these, unless a rollup or a trigger restores the consent.
+  The undo would overwrite a later withdrawal. The entry was erased,
+  or a required value was erased, pruned or stored as a hash, or its column was converted or replaced. The table was truncated
+  or had unaudited changes since. The transaction dropped a column, changed a GENERATED ALWAYS key, inserted into a table of
+  people, wrote a table of a module, or inserted or updated a row without a primary key. The log lacks `transaction_id`. A
+  `json[]` or `jsonb[]` to write has an array as an element.
+
+Example:
+BEGIN;
+DELETE FROM customers WHERE id = 42;
+COMMIT;
+SELECT * FROM community_core.undo_transaction('customers',
+    (SELECT entry FROM community_core.audit_history('customers', '42') WHERE operation = 'DELETE'));
 $$;
 COMMENT ON FUNCTION undo_changes(regclass, text, text, text[], text[]) IS
 $$Undoes a transaction or a whole request, and can keep later values in the columns, rows and tables that you specify.
@@ -198,6 +254,7 @@ Errors:
 - 22023: The table is not audited, the key is invalid, the entry belongs to another row, or the row did not exist `before` it.
   `overrides` is not an object, or specifies a column of the key or one that the database computes.
 - 23502: A deleted row has no value for a NOT NULL column. Any other constraint raises its usual error.
+- 40001: A concurrent transaction has erased one of the entries. Repeat the call.
 - 42501: The caller lacks a privilege, or row-level security hides the row or one of its entries.
 - 42703: `overrides` specifies an unknown column.
 - 55000: The version was erased, belongs to another row of a person whose erasure is waiting, precedes unaudited changes, or lacks a required value. A trigger changed a written value. The
@@ -269,6 +326,186 @@ SELECT community_core.create_rollup('topics', 'last_reply_at', 'max(created_at)'
 INSERT INTO replies VALUES (3, 2, 7, '2026-02-01');
 SELECT id, last_reply_at FROM topics ORDER BY id;
 $$;
+COMMENT ON FUNCTION declare_rows(regclass, text, text) IS
+$$Answers the question of `doctor()` whether the rows of a table are a person's.
+
+The call derives the arguments of `declare_personal_data` from the schema: `holds`, the `condition` of a polymorphic
+key, and the columns that look like secrets, which are not exported. It also stores the defaults of the table's other
+open keys, so that only a later key raises a question. A second answer for a column replaces the first.
+
+Arguments:
+- target: A table of the caller.
+- column_name: The column that leads to the person, directly or through a parent row. Or a foreign key that references
+  the table, such as `public.orders.address_id` for `addresses`. Or a column with personal values, such as `signature`.
+- answer: `own` exports the rows, and erases their log entries with the person. `shared` exports them too, but erases only
+  the entries of deleted rows, and those with former values of personal columns. `no` exports nothing, and erases at
+  most what the column's default does. For a referencing key, `no` declares that the table has nobody's rows.
+  `personal` is for a column that is no key: its former values are erased from the log with the row's person, even if
+  the row stays. For such a column, `no` declares that its type or name does not make it personal.
+
+Errors:
+- 22004: An argument is NULL.
+- 22023: The answer is unknown, the column cannot lead to a person, or the answer for a key is `personal`.
+- 42501: The caller does not own the table, or that of the referencing key.
+- 42703: The column or key does not exist.
+- 42809: The relation is not a table.
+
+Example:
+SELECT community_core.declare_rows('notes', 'member_id', 'shared');
+SELECT exported, erasure FROM community_core.personal_data() WHERE table_name = 'public.notes';
+$$;
+COMMENT ON FUNCTION erase_person(regclass, text) IS
+$$Erases a person's values from the audit logs, without deleting the person's row.
+
+Call it in the transaction that anonymizes the account, or afterwards. If that transaction writes more entries, its
+commit repeats the erasure. The updates of later transactions are never erased automatically. The option
+`erase_after` delays neither this call, nor a deletion of the person in the next 30 days.
+
+In rows that outlive the person, the call erases the entries with former values of personal columns. If the table has the
+option `is_actor`, it also erases the person as the actor.
+
+The call changes none of your tables, and applies only to tables
+that are audited as erasable. If more of the person's rows are deleted in the next 30 days, `maintain()` erases their
+entries within a day. A role with EXECUTE on this function can erase every person of every declared table.
+
+Arguments:
+- people: A table of `declare_people`.
+- id: The person's primary key, as text.
+
+Returns: For each table, the numbers of erased and of retained log entries. Entries are kept if they are not
+erasable, or belong to a live row that is shared, even if its key is NULL by now, or to a live child that is not exported.
+
+Errors:
+- 22004: An argument is NULL.
+- 22023: The table is not declared.
+- 22P02: `id` is not a value of the key's type.
+- 42501: The caller lacks EXECUTE.
+- 55000: A log is under a legal hold, at the call or when the commit repeats it.
+
+Example:
+SELECT community_core.audit_changes('members', erasable => true);
+INSERT INTO members (id) VALUES (77);
+SELECT * FROM community_core.erase_person('members', '77');
+$$;
+COMMENT ON FUNCTION verify_erasure(regclass, text, text[]) IS
+$$Searches all tables and audit logs for what is left of a person.
+
+It searches for the id in the columns of the personal data map, and in columns with similar names. It uses the caller's
+privileges, and warns about each table that the caller cannot read or that row-level security filters. A table's owner
+sees all its rows, even under FORCE ROW LEVEL SECURITY. Children of deleted parents can only be found for 30 days after
+the erasure. Outside that period, the call warns.
+
+It also warns about tables whose rows were deleted in the same transaction as the person, but still have values in the
+log. These rows may belong to other people. While `erase_after` or `deleted_if` delays the person's erasure, the call lists
+their entries, and warns with the deadline.
+
+Arguments:
+- people: A table of `declare_people`.
+- id: The person's primary key, as text.
+- texts: Strings such as an email address. They are matched case-insensitively inside any text column, array or JSON string.
+  Columns of type `bytea` are not searched.
+
+Returns: The number of rows for each column. `found_in` is `table` for live rows, `log` for entries that contain values,
+`key` for entries whose composite key contains the id, and `actor` for entries that the person made.
+
+Errors:
+- 22004: An argument or a string is NULL.
+- 22023: The table is not declared, or a string is empty.
+- 22P02: `id` is not a value of the key's type.
+- 42501: The caller lacks EXECUTE. Or nothing was found, but the caller cannot read all entries in the log of a table on
+  the personal data map.
+
+Example:
+INSERT INTO members (id) VALUES (77);
+SELECT * FROM community_core.verify_erasure('members', '77', '{jo@example.org}');
+$$;
+COMMENT ON FUNCTION drop_audit_log(regclass) IS
+$$Turns an audit log back into an ordinary table, and records that fact in its hash chain.
+
+The entries and their hashes are retained. A later `create_audit_log` continues the chains, so `verify_audit` reports what was changed in
+between.
+
+Erasures of people that wait for their deadline are first carried out in this log, because no undo can follow. Under a legal
+hold, the call only warns about them.
+
+Arguments:
+- log: A log owned by the caller.
+
+Errors:
+- 22004: A required argument is NULL.
+- 2BP01: A table is still recorded in the log.
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT community_core.drop_audit_log('staff_actions');
+DELETE FROM staff_actions WHERE id = 1 RETURNING action;
+$$;
+COMMENT ON FUNCTION benchmark_table(text, regclass, text, text, text, text[], integer, double precision, double precision, boolean) IS
+$$Creates and refreshes a benchmark, a view of k-anonymous group statistics, from a table or view with one row per person.
+
+A repeated call changes the benchmark, as with `create_benchmark`. The call warns of inaccurate or missing statistics. It blocks writes to
+the table until the transaction ends.
+
+For a view, the call creates triggers on each table whose rows it can trace to one person, by the person's id or through one unique key. It
+refuses the view if another table can end a consent or remove a person's row. Such a table may supply the value or a dimension, and a notice
+reports that it is read only once a day. A later error in the view fails no write, but hides the benchmark until a refresh succeeds.
+
+Arguments:
+- name: `name` or `schema.name`, of at most 40 bytes. The schema defaults to `community_core.side_schema`, or else to
+  that of the table.
+- target: The table or view, which the caller must own. A view and all relations that it reads must have one owner.
+- subject: The column with the person's id: a uuid, an integer or a string. In a table, it needs a unique index of its own.
+- value: A column, or an expression over the row, that gives a number or a boolean. It runs as the table's owner.
+  Each divisor that is not a constant is wrapped in `NULLIF(divisor, 0)`, so that a division by zero gives NULL.
+- consent: A boolean column or expression, which is treated in the same way. NULL means no.
+- dimensions: Up to 4 columns to group by. None may be named `subject`, `value` or `observed_at`. People with NULL in a
+  dimension count only in wider groups, and a notice reports the column if there are at least k of them.
+- k: The minimum group size, at least `community_core.min_k`.
+- minimum, maximum: The range of the value, which defaults to 0 and 1 for a boolean. Statistics are rounded to steps of at
+  most 1 % of the range, and values outside it are excluded.
+- dry_run: Changes nothing and blocks no writer, but requires a read-write transaction. The call returns the states after
+  all cooldowns, and warns if the real call would start a 30-day cooldown.
+
+Returns: The number of people in each `state` that occurs: `included`, `no consent`, `no value`, `outside the range`,
+`waiting`, `in cooldown`, `equal or dominant values` or `not eligible`.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: An argument is invalid, the subject has no unique index, or an expression may read other rows. Or the view could miss a
+  withdrawal, has several rows for one person, or lacks `security_invoker` although `anon` or `authenticated` may use it.
+- 2BP01: The dimensions change while a view reads the benchmark.
+- 42501: The caller does not own the target, or the view reads a relation of another owner.
+- 42703: A column does not exist.
+- 42804: The subject, the value or the consent has the wrong type.
+- 42710, 42P07: The name, or that of one of the benchmark's relations, is in use.
+
+Example:
+CREATE TABLE staff (id bigint PRIMARY KEY, salary integer, shares boolean);
+INSERT INTO staff SELECT n, 40000 + 1000 * n, n > 2 FROM generate_series(1, 20) AS n;
+SELECT * FROM community_core.benchmark_table('pay', 'staff', 'id', 'salary', 'shares');
+$$;
+COMMENT ON FUNCTION refresh_benchmark(text, boolean) IS
+$$Brings a benchmark up to date with the changes since the last refresh.
+
+It reports how many people are in several groups or have several rows with the same latest time, if there are any.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+- full: Reads the whole source again, and warns of inaccurate or missing statistics. The first refresh of each day (UTC) reads the whole source
+  automatically if the consent is a view, or if the source uses the clock, a function that is not immutable, or a table that is
+  missing from `watch`. For such a source, so does a refresh that finds a new series or doubles the number of people.
+
+Returns: False, with a notice, while another session refreshes the benchmark. False, with a warning, if its source is
+gone. If the target of `benchmark_table` is a view, a refresh that fails also returns false with a warning, and hides the benchmark.
+
+Errors:
+- 42501: The caller does not own the benchmark.
+- 42P01: The benchmark does not exist, or the unqualified name refers to another tenant's benchmark in the side schema.
+
+Example:
+SELECT community_core.refresh_benchmark('public.by_stage');
+$$;
 COMMENT ON FUNCTION benchmark(text) IS
 $$Returns the published groups of a benchmark.
 
@@ -311,6 +548,91 @@ Errors:
 Example:
 SET request.jwt.claims = '{"sub": "00000000-0000-4000-8000-000000000039"}';
 SELECT * FROM community_core.benchmark_position('public.by_stage');
+$$;
+COMMENT ON FUNCTION declare_people(regclass) IS
+$$Declares the table that contains your users, so that their data can be exported and erased.
+
+Each column that references the table is added to the personal data map, including those of later migrations. The export
+excludes columns that look like secrets, and rows on which the person only acted or that reference several people.
+`declare_rows` overrides these defaults. One notice gives the number of open questions, and `doctor()` prints one statement
+with the tables that need your decision.
+
+When the deletion of a person commits, the values of their rows are erased from the audit logs. This applies to tables
+that are audited as erasable, and to those that were until you skipped or stopped them. The log option `erase_after`
+delays the erasure. The table's option `deleted_if` makes an UPDATE count as the deletion, and with `is_actor` the person is
+erased as the actor too.
+
+Arguments:
+- table: A table of the caller, with a primary key of one column of type uuid, integer or text.
+
+Returns: The mapped columns that lead to these people.
+
+Errors:
+- 22004: `table` is NULL.
+- 42501: The caller does not own the table.
+- 42804: The primary key has another type.
+- 42809: The relation is not a table.
+- 55000: The table has no primary key of one column.
+
+Example:
+SELECT * FROM community_core.declare_people('members');
+$$;
+COMMENT ON FUNCTION undeclare_people(regclass) IS
+$$Undoes `declare_people`, and changes no row.
+
+Declarations made with `declare_rows` or `declare_personal_data` are retained. The table's waiting erasures are discarded
+with a warning, so call `erase_person` for these people first.
+
+Arguments:
+- table: A table of the caller.
+
+Returns: True if it was a table of people.
+
+Errors:
+- 22004: `table` is NULL.
+- 42501: The caller does not own the table.
+- 42809: The relation is not a table.
+
+Example:
+SELECT community_core.undeclare_people('members');
+$$;
+COMMENT ON FUNCTION personal_data() IS
+$$Lists each column that refers to a person, whether its rows are exported, and what an erasure does.
+
+Returns: The arguments of `declare_personal_data`, as columns. `erasure` ends with the personal columns, whose former
+values are erased from the log even if their row stays.
+
+Errors: None.
+
+Example:
+SELECT column_name, holds, exported, erasure FROM community_core.personal_data() WHERE table_name = 'public.notes';
+$$;
+COMMENT ON FUNCTION set_option(regclass, text, text) IS
+$$Sets an option of an audit log, of an audited table, of a table of people, of a benchmark, of an adopted table, or of a table's retention policies.
+
+Options are included in dumps, and are preserved when you repeat a feature's create call. Removing the feature removes
+its options.
+
+The call waits for transactions that are writing to the relation. It blocks new writers for slightly longer than
+`deadlock_timeout`, then lets them proceed and retries. Setting `module_access` does not back off in this way.
+
+Arguments:
+- relation: A log, a benchmark's view, an adopted table, an audited table, a table of people, or a table with a retention policy. It must belong to the caller.
+- name: One of the names that `options` lists for the relation.
+- value: The new value. NULL resets the option to its default.
+
+Errors:
+- 22004: The relation or the name is NULL.
+- 22023: The relation has no such option, or the value is invalid. The message lists the valid ones. `deleted_if` must be
+  an immutable condition on the row's columns.
+- 42501: The caller does not own the relation, or `module_access` would show the addresses of accounts to strangers.
+- 55000: `compact_seals` is enabled before `ALTER EXTENSION UPDATE`, or while a session that is older than the library is
+  connected. Or `is_actor` is enabled for a second table of one log, and neither has uuids as keys.
+- 55P03: The relation could not be locked within `lock_timeout`.
+
+Example:
+SELECT community_core.set_option('staff_actions', 'lanes', '16');
+SELECT name, value FROM community_core.options('staff_actions') WHERE is_set;
 $$;
 ALTER EVENT TRIGGER community_core_after_create ENABLE ALWAYS;
 DO $$

@@ -1818,7 +1818,7 @@ export namespace spaces {
     entity_type: string;
     id: Generated<string>;
     /**
-     * The change, as {"old": …, "new": …}. An update has the changed columns, and an insert or delete has the whole row. Times are in UTC. NULL once a person in it is erased.
+     * The change, as {"old": …, "new": …}. An update has the changed columns, and an insert or delete has the whole row. Times are in UTC. The edit of an answer also has edited_author_id. NULL once the person in entity_id, or the author of an edited answer, is erased.
      */
     metadata: Json | null;
     /**
@@ -3486,7 +3486,7 @@ export namespace tenancy {
     id: Generated<string>;
     industry: string | null;
     /**
-     * The date of the customer's latest revenue with a positive amount, at midnight UTC. Maintained by a trigger on revenue.
+     * The date of the customer's latest revenue with a positive amount, at midnight UTC. Maintained by the counter engine.
      */
     last_purchase_date: ColumnType<Date | null, never, never>;
     name: string;
