@@ -45,7 +45,7 @@ pub fn store_condition(table: Oid) {
         let condition = attempt_unless_locked(resolve)
             .unwrap_or_else(|cause| error::raise(errors::unfit_deleted_if(&text, &cause)));
         if !is_fit(&condition) {
-            let cause = "it is no immutable condition on the row's columns";
+            let cause = "it must be a boolean, be immutable, and read a column of the row";
             error::raise(errors::unfit_deleted_if(&text, cause));
         }
         if !waiting::stores_marks() {

@@ -12,7 +12,7 @@ use crate::pg::query;
 use std::collections::{BTreeSet, HashMap};
 
 const INSTRUCTION: &str = "replace each NULL with 'own' (exported, and erased from the log with the user), \
-    with 'shared' (exported, but erased only once the row is deleted, as for a post that stays public), \
+    with 'shared' (exported, but erased only once the row is deleted, except for its personal columns, as for a post that stays public), \
     or with 'no' (not exported). Change the column if another one leads to the user, and repeat the line if two do";
 
 const MAY_ANSWER: &str =
