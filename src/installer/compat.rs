@@ -12,11 +12,12 @@ use pgrx::PgLogLevel;
 /// Functions and views that a module had in an earlier release, and no longer has. (Another module
 /// may still use the name.) The restore of an older dump must recognize them as the module's, to
 /// revoke their default privileges.
-pub const REMOVED_NAMES: [&str; 12] = [
+pub const REMOVED_NAMES: [&str; 13] = [
     "erase_from_texts",
     "forget_guest",
     "is_server",
     "joined_spaces",
+    "keep_last_purchase_date",
     "member_name",
     "prepare_aggregate",
     "pattern_for_evidence",
