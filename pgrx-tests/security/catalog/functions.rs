@@ -67,11 +67,11 @@ pub mod tests {
             ", asking (pattern, id) AS (
                  SELECT '(auth\\.(uid|jwt|role)|community_core\\.request_(user|claims))' COLLATE \"C\", 0::oid
                  UNION
-                 SELECT m.schema || '\\.' || o.name, o.oid
+                 SELECT o.namespace::regnamespace || '\\.' || o.name, o.oid
                  FROM (SELECT oid, pronamespace, proname, prosrc FROM pg_proc
                        UNION ALL SELECT oid, relnamespace, relname, pg_get_viewdef(oid) FROM pg_class WHERE relkind = 'v')
                       AS o (oid, namespace, name, source)
-                 JOIN module m ON m.oid = o.namespace
+                 JOIN module m ON o.namespace IN (m.oid, to_regnamespace(m.schema || '_private'))
                  JOIN asking a ON o.source ~ (a.pattern || '\\M'))
              SELECT p.oid::regprocedure::text FROM pg_proc p JOIN module m ON m.oid = p.pronamespace
              WHERE p.prosecdef AND has_function_privilege('authenticated', p.oid, 'EXECUTE')
