@@ -34,5 +34,6 @@ compare() {
 report_heading
 compare "a connection's first CREATE TEMP TABLE"
 sql -d postgres -c 'ALTER SYSTEM SET shared_preload_libraries = community_core'
+# shellcheck disable=SC2119
 restart_cluster
 compare 'the same with the library preloaded'
