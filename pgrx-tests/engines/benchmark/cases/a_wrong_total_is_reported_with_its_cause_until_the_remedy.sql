@@ -49,6 +49,11 @@ ROLLBACK;
 BEGIN;
 INSERT INTO users SELECT n, 40000 + 1000 * (n % 60), NULL, true FROM generate_series(61, 20001) AS n;
 SELECT publish('CASE WHEN id <= 60 THEN salary ELSE salary + 15000 END', maximum => 1e7), reports('rounding is too coarse');
+SELECT community_core.refresh_benchmark('pay', full => true), reports('rounding is too coarse');
+-- A refresh that finds the total within max_error removes its verdict.
+SELECT community_core.set_option('pay', 'max_error', '0.5'), community_core.refresh_benchmark('pay', full => true);
+SELECT community_core.set_option('pay', 'max_error', NULL);
+SELECT test.equal(count(*), 0, 'wrong totals') FROM warnings WHERE hint ~ 'too coarse';
 ROLLBACK;
 
 SELECT publish(maximum => 1e5);

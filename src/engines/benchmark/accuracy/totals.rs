@@ -208,15 +208,8 @@ fn verdicts(benchmark: PublishedBenchmark, facts: SourceFacts) -> Verdicts {
         return Verdicts::new();
     }
 
-    let mut truths = match facts.values {
-        Some(values) => truth::of_total(&benchmark, values),
-        None => truth::exact_totals(&benchmark),
-    };
-    if facts.outside == OutsideRange::Possible {
-        truths = truth::with_outside(&benchmark, truths);
-    }
-
     let published = published(&benchmark);
+    let truths = true_totals(&benchmark, &published, facts);
     let exact = judge(&benchmark, &published, &truths);
     let quick = judge(&benchmark, &published, &truth::at_last_refresh(&benchmark));
     let mut verdicts = Verdicts::new();
@@ -227,6 +220,30 @@ fn verdicts(benchmark: PublishedBenchmark, facts: SourceFacts) -> Verdicts {
         }
     }
     verdicts
+}
+
+/// Returns the true values of the totals, in as much detail as [`judge`] needs.
+fn true_totals(
+    benchmark: &PublishedBenchmark,
+    published: &Published,
+    facts: SourceFacts,
+) -> Truths {
+    // On most days, the averages alone show that each total is right.
+    if facts.values.is_none() && facts.outside == OutsideRange::Absent {
+        let averages = truth::average_totals(benchmark);
+        if judge(benchmark, published, &averages).is_empty() {
+            return averages;
+        }
+    }
+
+    let truths = match facts.values {
+        Some(values) => truth::of_total(benchmark, values),
+        None => truth::exact_totals(benchmark),
+    };
+    match facts.outside {
+        OutsideRange::Possible => truth::with_outside(benchmark, truths),
+        OutsideRange::Absent => truths,
+    }
 }
 
 fn stored(name: &BenchmarkName) -> Verdicts {

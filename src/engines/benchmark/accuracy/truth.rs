@@ -43,6 +43,12 @@ const EXACT_BY_SERIES: &str = "
 SELECT ARRAY[series], value, count
 FROM (SELECT <series_name>::text AS series, value, count(*) FROM <people> GROUP BY 1, 2) AS bin";
 
+/// These return the rows of [`EXACT_BY_SERIES`] as if each person had the average of the series.
+const AVERAGE: &str =
+    "SELECT '{}'::text[], sum(value) / count(*), count(*) FROM <people> HAVING count(*) > 0";
+const AVERAGE_BY_SERIES: &str =
+    "SELECT ARRAY[series::text], sum(value) / count(*), count(*) FROM <people> GROUP BY series";
+
 /// For a benchmark with more people, [`at_last_refresh`] uses the rounded values of the published
 /// histograms instead of reading all of `<name>_people`. A person counts once per series.
 const MOST_EXACT_PEOPLE: i64 = 20_000;
@@ -89,6 +95,18 @@ pub fn from_source(benchmark: &PublishedBenchmark) -> Truths {
 /// group. Values outside the range are missing.
 pub fn exact_totals(benchmark: &PublishedBenchmark) -> Truths {
     let query = by_combination(EXACT_BY_SERIES);
+    by_series(benchmark, benchmark.name.rows(&query, &[], combination))
+}
+
+/// Returns the result of [`exact_totals`] as if each person had the average of their series, which
+/// is much faster. The error of a total is then at least as large as with the exact values.
+pub fn average_totals(benchmark: &PublishedBenchmark) -> Truths {
+    let averages = if benchmark.has_series {
+        AVERAGE_BY_SERIES
+    } else {
+        AVERAGE
+    };
+    let query = by_combination(averages);
     by_series(benchmark, benchmark.name.rows(&query, &[], combination))
 }
 
