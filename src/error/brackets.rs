@@ -1,6 +1,9 @@
 //! Errors and messages of a benchmark's option `brackets`.
 
 errors! {
+    target_is_view(view: &str) ERRCODE_WRONG_OBJECT_TYPE,
+        "{view} is not a table, and create_bracket_view() cannot read a view",
+        "Pass the view to benchmark_table(), and set the benchmark's option brackets in the same transaction.";
     too_narrow(name: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "the values of benchmark {name} are integers, so each bracket of its option brackets must contain three integers",
         "Set the option to edges that are further apart. Brackets cannot protect star ratings or yes-or-no answers.";

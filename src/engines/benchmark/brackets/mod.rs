@@ -8,7 +8,8 @@
 //! migration has replaced.
 //!
 //! A benchmark with the [`option`] `brackets` publishes the same statistics instead of blocks.
-//! [`source`] computes them at each read. Both kinds share the SQL of [`statistics_query`].
+//! [`source`] computes them at each read, and [`unread`] spares a new benchmark the cooldown of the
+//! switch. Both kinds share the SQL of [`statistics_query`].
 
 pub mod consent;
 pub mod create;
@@ -19,3 +20,4 @@ pub mod option;
 pub mod rules;
 pub mod source;
 mod statistics_query;
+pub mod unread;

@@ -4,12 +4,14 @@
 //! Nobody may be published both ways within 30 days, because a reader could use people's brackets
 //! to narrow down their values in a block's sum.
 //!
-//! - Setting the option suppresses all blocks. Brackets exclude their members for the *cooldown*.
+//! - Setting the option suppresses all blocks. Brackets exclude their members for the *cooldown*,
+//!   unless the benchmark is still [`unread`].
 //! - Resetting it starts a cooldown for everybody, because nothing records whom the brackets have
 //!   included. Setting it again ends that cooldown, since those people were published in brackets.
 
 use super::edges::Edges;
 use super::source::{SourceBrackets, edges_for_values};
+use super::unread;
 use crate::attachment::options;
 use crate::engines::benchmark::changes::{cooldown, queue};
 use crate::engines::benchmark::compat::Layout;
@@ -117,6 +119,9 @@ pub fn switch(view: Oid, former: Option<&str>) {
 
 fn switch_to_brackets(name: &BenchmarkName) {
     execute_with_mark(name, END_MARKED_COOLDOWN);
+    if unread::contains(name) {
+        query::execute_ddl(&name.sql("DELETE FROM <people> WHERE block IS NOT NULL"));
+    }
     cooldown::suppress_all_blocks(name);
     if name.layout() >= Layout::V0_4 {
         query::execute_ddl(&name.sql("UPDATE <benchmark> SET ambiguous_people = 0 WHERE one"));

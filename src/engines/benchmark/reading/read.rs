@@ -344,6 +344,7 @@ pub fn as_reader<T>(name: &str, work: impl FnOnce(PublishedBenchmark) -> Vec<T>)
     if settings::is_anonymous_guest() {
         return Vec::new();
     }
+    brackets::unread::remove(&name);
     PublishedBenchmark::open(&name, work)
 }
 
