@@ -14,7 +14,8 @@ SELECT test.equal(scans(), 1, 'scans of a new benchmark');
 
 SELECT community_core.create_benchmark('pay', 'SELECT t.id AS subject, t.salary AS value, now() AS observed_at FROM users t',
     consent => 'pay_consents', watch => '{"users": "id"}');
-SELECT test.equal(scans(), 2, 'scans of the earlier form');
+-- PostgreSQL 18 removes the join itself.
+SELECT test.equal(scans(), CASE WHEN :SERVER_VERSION_NUM < 180000 THEN 2 ELSE 1 END, 'scans of the earlier form');
 SELECT array_agg(block ORDER BY subject) AS blocks FROM pay_people \gset
 SELECT test.equal(publish(consent => 'shares AND deleted_at IS NULL'), '{"included": 60}');
 SELECT test.equal(scans(), 1, 'scans after the repeated call'), test.equal(array_agg(block ORDER BY subject), :'blocks') FROM pay_people;
