@@ -10,6 +10,7 @@ COPY users FROM stdin;
 3	cy	2020-01-01
 \.
 SELECT test.equal(value, 2, 'marked people') FROM status() WHERE check_name = 'erasure_marked';
+SELECT test.holds(test.finding('erasure_marked') ~ '2 of 4 people', test.finding('erasure_marked'));
 SELECT substring(hint FROM '/\* .*?: (.*?) \*/') FROM status() WHERE check_name = 'erasure_marked' \gexec
 SELECT test.equal(test.finding('erasure_marked'), NULL), test.equal(test.logged('name'), 'ada, bob');
 

@@ -35,8 +35,11 @@ pub fn findings() -> Vec<Finding> {
             table.literal(),
             literals.collect::<Vec<_>>().join(", ")
         );
+        // The share shows an inverted condition, such as `deleted_at IS NULL`.
+        let count = format!("SELECT count(*) FROM {}", table.name);
+        let everybody = as_owner(table.owner, || query::value::<i64>(&count, &[]))?;
         let detail = format!(
-            "people meet the option deleted_if, but their erasure is neither done nor waiting: {}",
+            "{} of {everybody} people meet the option deleted_if, but their erasure is neither done nor waiting",
             ids.len()
         );
         let condition = "if these people have left for good, to erase them from the log at once";
