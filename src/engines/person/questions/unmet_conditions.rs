@@ -14,6 +14,7 @@ use crate::engines::person::spec::Entry;
 use crate::pg::catalog::{columns, quote_ident};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
+use crate::pg::trees::expression::has_word;
 use crate::state::module_tables;
 use crate::text::secret::words;
 
@@ -30,10 +31,8 @@ pub const CHECK: DailyCheck = DailyCheck {
         tables
     },
     run: |table| {
-        let own = declarations()
-            .into_iter()
-            .filter(|(one, _)| one.oid == table.oid);
-        let conditions = own.filter_map(|(_, entry)| entry.condition);
+        let own = with_condition(store::attachments::<Entry>(table.oid));
+        let conditions = own.into_iter().filter_map(|(_, entry)| entry.condition);
         let unmet: Vec<_> = conditions
             .filter(|condition| !has_row(table, &table.name.to_string(), condition))
             .collect();
@@ -43,8 +42,12 @@ pub const CHECK: DailyCheck = DailyCheck {
 
 /// Returns the declarations with a condition on the application's tables.
 fn declarations() -> Vec<(Table, Entry)> {
-    let all = store::all::<Entry>().into_iter();
-    let mut found: Vec<_> = all
+    with_condition(store::all::<Entry>())
+}
+
+fn with_condition(attachments: Vec<store::Attachment>) -> Vec<(Table, Entry)> {
+    let mut found: Vec<_> = attachments
+        .into_iter()
         .filter_map(|one| Some((one.table.clone(), one.typed::<Entry>()?.clone())))
         .collect();
     found.retain(|(table, entry)| {
@@ -132,7 +135,7 @@ fn type_column(table: &Table, condition: &str) -> Option<String> {
         .map(|column| column.name);
     names.find(|name| {
         let last = words(name).pop().unwrap_or_default();
-        ["type", "kind", "class", "model"].contains(&last.as_str()) && condition.contains(name)
+        ["type", "kind", "class", "model"].contains(&last.as_str()) && has_word(condition, name)
     })
 }
 
