@@ -84,15 +84,8 @@ impl Query for Repeated<'_> {
 
 /// Runs `work`, and then frees the plans of its [`Repeated`] queries, also after an error.
 pub fn keeping_plans<T>(work: impl FnOnce() -> T) -> T {
-    /// Has the plans of an enclosing call, whose trigger has started this one.
-    struct Scope(Option<KeptPlans>);
-
-    impl Drop for Scope {
-        fn drop(&mut self) {
-            KEPT.set(self.0.take());
-        }
-    }
-
-    let _scope = Scope(KEPT.replace(Some(KeptPlans::default())));
+    // A trigger of an enclosing call may have started this one.
+    let enclosing = KEPT.replace(Some(KeptPlans::default()));
+    let _restore = scopeguard::guard(enclosing, |plans| KEPT.set(plans));
     work()
 }
