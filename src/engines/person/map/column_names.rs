@@ -113,6 +113,19 @@ pub fn is_named_like_copy(column: &str, key: &str) -> bool {
     }
 }
 
+/// Words for the person who has written or owns a row.
+const WRITERS: &str = "author commenter poster sender creator owner user member customer";
+
+/// The endings, without underscores, that mean a person's name even without such a word.
+const PERSONAL_NAMES: &str =
+    "author username nickname fullname firstname lastname surname displayname";
+
+/// Checks for a name such as `author_name` or `nickname`, which does not say whose name it is.
+pub fn is_named_like_a_name(column: &str) -> bool {
+    let is_copy_for = |writer| is_named_like_copy(column, writer);
+    WRITERS.split(' ').any(is_copy_for) || ends_in_one_of(column, PERSONAL_NAMES)
+}
+
 /// The endings, without underscores, of names for personal values that may be stored as numbers.
 const PERSONAL_NUMBERS: &str = "ip ipaddr ipaddress remoteaddr phone phonenumber telephone";
 

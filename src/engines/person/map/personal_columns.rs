@@ -7,8 +7,8 @@
 
 use super::case::ErasureScope;
 use super::column_names::{
-    is_creator, is_named_like_a_key, is_named_like_an_id, is_named_like_copy, is_named_personal,
-    is_named_personal_number, is_type_of,
+    is_creator, is_named_like_a_key, is_named_like_a_name, is_named_like_an_id, is_named_like_copy,
+    is_named_personal, is_named_personal_number, is_type_of,
 };
 use super::foreign_keys::ForeignKeys;
 use super::link::Link;
@@ -36,6 +36,9 @@ pub struct ValueColumn {
     /// The keys to people beside which the column is named like a copy: `editor_id` for
     /// `editor_email`.
     copied_for: Vec<String>,
+    /// The column is in a table of `shared` rows, and is named like `author_name` beside `user_id`.
+    /// It may as well name a book's author, so it is not personal, and `doctor()` asks about it.
+    pub may_copy_name: bool,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -54,6 +57,7 @@ impl ValueColumn {
         let foreign_keys = ForeignKeys::of_table(table.oid);
         let keys = key_columns(table, &foreign_keys, &declared);
         let keys_to_people = keys_to_people(&foreign_keys, &declared);
+        let has_shared_rows = declared.iter().any(|entry| entry.is_shared());
 
         let mut found = Vec::new();
         for column in columns::all(table.oid) {
@@ -84,7 +88,9 @@ impl ValueColumn {
             {
                 let mut copied_for = keys_to_people.clone();
                 copied_for.retain(|key| is_content && is_named_like_copy(&name, key));
+                let is_unexplained = is_content && !looks_personal && copied_for.is_empty();
                 found.push(ValueColumn {
+                    may_copy_name: has_shared_rows && is_unexplained && is_named_like_a_name(&name),
                     name,
                     is_content,
                     looks_personal,

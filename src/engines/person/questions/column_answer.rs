@@ -42,11 +42,15 @@ pub fn refuse_key(table: &Table, column_name: &str) -> ! {
     ))
 }
 
-/// Checks whether the column was declared personal, or could be personal by its type or name.
+/// Checks whether the column was declared personal, or could be personal by its type or name. A
+/// `username` that seems to be a key is answered like one.
 pub fn can_be_personal(table: &Table, name: &str) -> bool {
     let is_declared =
         map::declared(table.oid, name).is_some_and(|old| old.answer == Some(Answer::Personal));
-    let is_guessed = |column: &ValueColumn| column.name == name && column.is_guessed();
+    let is_key = || open_questions::is_look_alike(&ColumnRef::new(table.oid, name));
+    let is_guessed = |column: &ValueColumn| {
+        column.name == name && (column.is_guessed() || column.may_copy_name && !is_key())
+    };
     is_declared || ValueColumn::all(table).iter().any(is_guessed)
 }
 

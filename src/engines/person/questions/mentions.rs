@@ -1,19 +1,22 @@
 //! Recognizes rows that only mention a person, as a board mentions its last poster. Such rows
 //! outlive the person, and so do their audit log entries, including any copy of the person's name.
-//! `status()` therefore offers to exclude copied columns from the log.
+//! `status()` therefore offers to exclude copied columns from the log. It also asks about a name in
+//! a `shared` row, if the column does not show whose name it is.
 //!
 //! A *link* is a column of the personal data map that references a person, directly
 //! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use crate::attachment::fix::FixStatement;
 use crate::attachment::literal::text_array;
+use crate::attachment::store;
 use crate::engines::audit::log_copies::AuditedTable;
 use crate::engines::person::map;
 use crate::engines::person::map::case::LinkCase;
 use crate::engines::person::map::column_names::is_named_like_copy;
+use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::link::Link;
-use crate::engines::person::map::personal_columns;
-use crate::engines::person::spec::Holds;
+use crate::engines::person::map::personal_columns::{self, ValueColumn};
+use crate::engines::person::spec::{Holds, People};
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{columns, quote_literal};
@@ -74,12 +77,37 @@ impl CopiedColumns {
         let names = columns::all(link.table.oid)
             .into_iter()
             .map(|column| column.name);
+        let copies = names.filter(|name| {
+            is_named_like_copy(name, &link.column.name) && !link.table.primary_key().contains(name)
+        });
+        CopiedColumns::unanswered(link, copies)
+    }
+
+    /// Finds audited columns such as `author_name` beside a `shared` key `user_id`. Ignores those in
+    /// `look_alikes`, which have a question of their own.
+    pub fn uncertain(link: &Link, look_alikes: &[Link]) -> Option<CopiedColumns> {
+        // A cascade deletes the row with its person, but a mark of `deleted_if` does not.
+        let is_marked = |people: &Oid| {
+            store::read::<People>(*people).is_some_and(|people| people.deleted_if.is_some())
+        };
+        if !link.entry.is_shared()
+            || !link.is_direct()
+            || link.action == Some(KeyAction::Cascade) && !link.people.iter().any(is_marked)
+        {
+            return None;
+        }
+
+        let mut columns = ValueColumn::all(&link.table);
+        columns.retain(|column| {
+            let own = ColumnRef::new(link.table.oid, &column.name);
+            column.may_copy_name && look_alikes.iter().all(|alike| alike.column != own)
+        });
+        CopiedColumns::unanswered(link, columns.into_iter().map(|column| column.name))
+    }
+
+    fn unanswered(link: &Link, names: impl Iterator<Item = String>) -> Option<CopiedColumns> {
         let columns: Vec<_> = names
-            .filter(|name| {
-                is_named_like_copy(name, &link.column.name)
-                    && !link.table.primary_key().contains(name)
-                    && map::declared(link.table.oid, name).is_none()
-            })
+            .filter(|name| map::declared(link.table.oid, name).is_none())
             .filter(|name| {
                 AuditedTable::of(link.table.oid).is_some_and(|table| table.records(name))
             })
@@ -108,11 +136,15 @@ impl CopiedColumns {
         self.columns.join(", ")
     }
 
-    /// Returns the call that answers `no` for the columns, so that the log retains them.
-    pub fn call_that_keeps(&self) -> String {
+    /// Returns the calls of `declare_rows` that give each column the `answer`.
+    pub fn call(&self, answer: &str) -> String {
         let table = quote_literal(&self.table.to_string());
-        let call =
-            |column: &String| format!("declare_rows({table}, {}, 'no')", quote_literal(column));
+        let call = |column: &String| {
+            format!(
+                "declare_rows({table}, {}, '{answer}')",
+                quote_literal(column)
+            )
+        };
         let calls: Vec<_> = self.columns.iter().map(call).collect();
         calls.join(", community_core.")
     }

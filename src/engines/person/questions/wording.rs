@@ -119,7 +119,7 @@ impl Question {
                 "has copies of its person's values that no erasure removes: {}",
                 copies.names()
             );
-            let calls = vec![("to retain the copies in the log", copies.call_that_keeps())];
+            let calls = vec![("to retain the copies in the log", copies.call("no"))];
             return Some(Question {
                 copies: Some(copies),
                 ..Question::choice(about(link, &doubt), calls)
@@ -153,6 +153,24 @@ impl Question {
         } else {
             Question::of_key(link, doubt, OfferKind::Party, note)
         })
+    }
+
+    /// Returns the question whether a column such as `author_name` has the name of a `shared` row's
+    /// person.
+    pub(super) fn of_uncertain_copy(link: &Link, look_alikes: &[Link]) -> Option<Question> {
+        let copies = CopiedColumns::uncertain(link, look_alikes)?;
+        let doubt = format!(
+            "is beside columns that may copy its person's name: {}",
+            copies.names()
+        );
+        let calls = vec![
+            (
+                "if they do, to erase their former values",
+                copies.call("personal"),
+            ),
+            (OTHERWISE, copies.call("no")),
+        ];
+        Some(Question::choice(about(link, &doubt), calls))
     }
 
     /// Returns the question whether a column without a foreign key, but with a name like `user_id`,
