@@ -61,8 +61,11 @@ row 'daily full refresh' "$(count "$full" 1)" 3.5
 
 view=$(count 'REFRESH MATERIALIZED VIEW CONCURRENTLY plain_by_team' 1)
 # 5.55 is a speed of 0.18, and 1.428 is one of 0.7.
-build="SELECT community_core.benchmark_table('of_large', 'large', 'user_id', 'score', 'shares', '{team}')"
-row 'one table, first build' "$(count "$build" 0)" 5.55
+# Like the view, the build has an uncounted run, which loads the library. That one reads an empty table.
+sql -c 'CREATE TABLE empty (LIKE bare INCLUDING ALL)'
+build="SELECT community_core.benchmark_table('of_' || name, name::regclass, 'user_id', 'score', 'shares', '{team}')
+       FROM concat(CASE WHEN to_regclass('of_empty') IS NULL THEN 'empty' ELSE 'large' END) AS name"
+row 'one table, first build' "$(count "$build" 1)" 5.55
 sql -c 'SET default_statistics_target = 10' -c 'VACUUM ANALYZE of_large_people, of_large_blocks, of_large_groups'
 change='UPDATE large SET score = 50 + (score - 43) % 30 WHERE user_id = ANY (ARRAY(SELECT generate_series(7::bigint, 50000, 1000)))'
 row 'one table, daily full refresh' "$(count "$change; SELECT community_core.refresh_benchmark('of_large', full => true)" 1)" 1.428
