@@ -170,7 +170,6 @@ impl ReferenceFinder {
         let mut content_types: Vec<_> = ids.extract_if(.., is_content_type).collect();
         ids.retain(|id| {
             constrained_to(id.name).is_none()
-                && !self.ignored.contains(&(table.oid, id.name.clone()))
                 && !derived.contains(&DerivedData::Column(table.oid, id.name.clone()))
         });
         if ids.is_empty() {
@@ -208,8 +207,11 @@ impl ReferenceFinder {
         // Django allows any two names, such as `content_type_id` and `item_id`. Pair them if each
         // is the only one of its kind that is left.
         let is_used = |name: &String| found.iter().any(|one| one.columns.contains(name));
-        ids.retain(|id| !is_used(id.name));
+        let is_ignored = |name: &String| self.ignored.contains(&(table.oid, name.clone()));
+        ids.retain(|id| !is_used(id.name) && !is_ignored(id.name));
         content_types.retain(|column| !is_used(column.name));
+        // An ignored `object_id` is removed only now, so that its content type is not left over.
+        found.retain(|one| !is_ignored(&one.columns[0]));
         if let ([id], [column]) = (&ids[..], &content_types[..]) {
             let tables = schema.content_types(constrained_to(column.name));
             let type_column = (column.name, TypeColumn::ContentType(tables));
