@@ -26,3 +26,19 @@ SELECT substring(hint FROM '\{.*\}') AS offered FROM refusal(revert('pages', '{s
 SELECT test.equal(lines(revert('pages', :'offered')), :'previewed');
 SELECT lines(revert('pages', '{partial, set null pages.updated_by_id, set null public.pages.section_id}'));
 SELECT test.equal(array_agg(pages::text ORDER BY id), '{"(1,Hours,,)", "(2,Prices,2,)", "(3,Contact,2,)"}') FROM pages;
+
+-- A repeated call gives the same reason for a polymorphic key.
+CREATE TABLE albums (id int PRIMARY KEY);
+CREATE TABLE stickers (id int PRIMARY KEY, target_type text, target_id int);
+SELECT community_core.audit_tables();
+INSERT INTO albums VALUES (1);
+INSERT INTO stickers VALUES (1, 'Album', 1);
+SET community_core.audit_context = 'stickers';
+DELETE FROM stickers;
+RESET community_core.audit_context;
+DELETE FROM albums;
+CREATE FUNCTION restore_stickers(is_dry boolean) RETURNS text LANGUAGE sql AS $$
+    SELECT string_agg(outcome, ', ' ORDER BY outcome)
+    FROM community_core.revert_changes('stickers', context => 'stickers', confirm => '{partial, set null stickers.target_id}', dry_run => is_dry) $$;
+SELECT test.equal(restore_stickers(false), 'parent missing, partly reverted');
+SELECT test.holds(outcomes ~ 'parent missing', outcomes) FROM restore_stickers(true) AS outcomes;

@@ -171,7 +171,13 @@ fn state_of_reinserted(
         return RowState::Reverted;
     }
 
-    let columns = [target.key.clone(), different].concat();
+    // Without `target_type`, the checks could not tell which table `target_id` references.
+    let references = writer.assumed_keys.iter();
+    let own = references.filter(|key| key.child_target == Some(write.table));
+    let unchanged = own
+        .flat_map(|key| key.child_columns.clone())
+        .filter(|name| live.get(name) == write.wanted.get(name));
+    let columns = [target.key.clone(), different, unchanged.collect()].concat();
     let mut update = UndoWrite::new(
         write.table,
         target,
