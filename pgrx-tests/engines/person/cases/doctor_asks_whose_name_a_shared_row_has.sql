@@ -25,3 +25,9 @@ UPDATE reviews SET author_name = NULL WHERE id = 1;
 UPDATE books SET author = 'Bronte';
 SELECT test.let_days_pass(8);
 SELECT test.equal(test.logged('author_name'), 'Bob'), test.equal(test.logged('author'), 'Austen, Bronte');
+
+-- A row that leads to its person through a parent is asked about too.
+CREATE TABLE photos (id int PRIMARY KEY, review_id int REFERENCES reviews ON DELETE CASCADE, uploader_name text);
+SELECT audit_tables();
+SELECT declare_rows('photos', 'review_id', 'shared');
+SELECT test.holds(test.finding('personal_data') ~ 'photos.*uploader_name', test.finding('personal_data'));

@@ -114,7 +114,8 @@ pub fn is_named_like_copy(column: &str, key: &str) -> bool {
 }
 
 /// Words for the person who has written or owns a row.
-const WRITERS: &str = "author commenter poster sender creator owner user member customer";
+const WRITERS: &str = "author commenter poster reviewer sender submitter uploader creator owner user member customer guest \
+                       created_by posted_by";
 
 /// The endings, without underscores, that mean a person's name even without such a word.
 const PERSONAL_NAMES: &str =

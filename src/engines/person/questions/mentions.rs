@@ -90,10 +90,11 @@ impl CopiedColumns {
         let is_marked = |people: &Oid| {
             store::read::<People>(*people).is_some_and(|people| people.deleted_if.is_some())
         };
-        if !link.entry.is_shared()
-            || !link.is_direct()
-            || link.action == Some(KeyAction::Cascade) && !link.people.iter().any(is_marked)
-        {
+        // The parent of an indirect link can outlive the person, as a shared post does.
+        let is_deleted_with_person = link.is_direct()
+            && link.action == Some(KeyAction::Cascade)
+            && !link.people.iter().any(is_marked);
+        if !link.entry.is_shared() || is_deleted_with_person {
             return None;
         }
 
