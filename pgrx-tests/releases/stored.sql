@@ -247,6 +247,11 @@ INSERT INTO club.notes VALUES (1, 1, 'Member 1', 1);
 UPDATE club.members SET name = NULL, deleted_at = now() WHERE id = 1;
 UPDATE club.notes SET signature = NULL;
 
+-- A dropped personal column.
+ALTER TABLE club.notes ADD ip inet;
+UPDATE club.notes SET ip = '192.0.2.1';
+ALTER TABLE club.notes DROP ip;
+
 -- A benchmark over a view that finds the consent through a profile, and one with the option brackets.
 CREATE VIEW club.fees WITH (security_invoker) AS
 SELECT m.id, m.fee, EXISTS (SELECT FROM club.consents c WHERE c.profile_id = p.id) AS agrees

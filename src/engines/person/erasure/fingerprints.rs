@@ -7,6 +7,7 @@
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::LogEntry;
 use crate::engines::audit::log_copies::logged_table::{LoggedTable, NOW};
+use crate::engines::person::map::former;
 use crate::engines::person::map::personal_columns::ValueColumn;
 use crate::pg::transaction;
 use serde::{Deserialize, Serialize};
@@ -99,9 +100,14 @@ pub struct ComparedColumns {
 type LoggedNames = HashMap<(usize, usize), Vec<Option<String>>>;
 
 impl ComparedColumns {
-    pub fn of(table: &Table) -> ComparedColumns {
+    pub fn of(table: &Table, logs: &[LoggedTable]) -> ComparedColumns {
+        let mut columns = ValueColumn::all(table);
+        let has_migrations = |logged: &LoggedTable| logged.timeline().columns.present() > 0;
+        if logs.iter().any(has_migrations) {
+            columns.extend(former::dropped_columns(table));
+        }
         ComparedColumns {
-            columns: ValueColumn::all(table),
+            columns,
             logged_names: RefCell::default(),
         }
     }

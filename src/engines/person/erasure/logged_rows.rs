@@ -17,6 +17,7 @@ use crate::engines::audit::log_copies::{LogEntry, earlier};
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::LinkValue;
 use crate::pg::limited::MemoryGrowth;
+use pgrx::pg_sys::Oid;
 use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::rc::Rc;
@@ -109,9 +110,22 @@ impl LoggedRows {
             .collect()
     }
 
+    /// Returns the ids of the entries of `log` in the histories that were read so far.
+    pub fn read_entries(&self, log: Oid) -> Vec<String> {
+        let mut ids = Vec::new();
+        for history in self.histories.borrow().values().flat_map(|own| own.iter()) {
+            for (log_index, id) in history.versions.iter().flat_map(|one| &one.entry) {
+                if self.logs[*log_index].log().oid == log {
+                    ids.push(id.clone());
+                }
+            }
+        }
+        ids
+    }
+
     pub fn compared(&self) -> &ComparedColumns {
         self.compared
-            .get_or_init(|| ComparedColumns::of(&self.table))
+            .get_or_init(|| ComparedColumns::of(&self.table, &self.logs))
     }
 
     /// Returns the time until which the link's column referenced another table, such as `users`

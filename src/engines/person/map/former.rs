@@ -4,12 +4,16 @@
 //! table, column or foreign key is dropped, or when auditing stops. The audit log still has entries
 //! about the diaries then, and erasing a user needs the *former link* to find them.
 //!
+//! The table also remembers a dropped personal column, such as `comments.ip`, whose values remain in
+//! the log too. It is stored with a copy of its table's link, which erasures do not follow.
+//!
 //! Former links consist of names, which survive DROP TABLE and a dump. They contain no SQL, because
 //! the database owner can write to the table.
 
 use super::case::{Declaration, ErasureScope, LinkCase};
 use super::foreign_keys::{ForeignKeys, Parent};
 use super::link::{Ended, Link};
+use super::personal_columns::ValueColumn;
 use crate::attachment::argument;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{DatedColumn, EntryNames, LoggedTable, NOW};
@@ -22,6 +26,7 @@ use pgrx::Uuid;
 use pgrx::datum::TimestampWithTimeZone;
 use pgrx::pg_sys::Oid;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 pub const TABLE: &str = "former_link";
 
@@ -100,6 +105,8 @@ pub struct FormerLink {
     /// kept so that the column's old values are not mistaken for keys of a new parent table.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     is_forgotten: bool,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    dropped_columns: Vec<ValueColumn>,
 }
 
 impl FormerLink {
@@ -133,6 +140,16 @@ impl FormerLink {
             is_owned: link.is_owned(),
             logs: Vec::new(),
             is_forgotten: false,
+            dropped_columns: Vec::new(),
+        }
+    }
+
+    /// Returns the copy of this link that remembers its dropped personal `columns`.
+    pub fn with_dropped_columns(&self, columns: Vec<ValueColumn>) -> FormerLink {
+        FormerLink {
+            is_forgotten: true,
+            dropped_columns: columns,
+            ..self.clone()
         }
     }
 
@@ -305,6 +322,19 @@ pub fn read() -> Vec<StoredLink> {
         .flatten()
         .flatten()
         .collect()
+}
+
+/// Returns the table's dropped personal columns, unless an existing column has the same name.
+pub fn dropped_columns(table: &Table) -> Vec<ValueColumn> {
+    let mut found = BTreeMap::new();
+    for StoredLink { link, .. } in read() {
+        if link.table.has(&table.name) {
+            let columns = link.dropped_columns.into_iter();
+            found.extend(columns.map(|column| (column.name.clone(), column)));
+        }
+    }
+    found.retain(|name, _| table.column(name).is_none());
+    found.into_values().collect()
 }
 
 /// Returns the former links that erasures follow for a table of people, or `auth.users` for `None`.

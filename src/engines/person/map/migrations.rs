@@ -1,7 +1,7 @@
 //! Detects DDL that removes a *link*, a column of the personal data map such as `orders.user_id`.
 //! If its table is audited with `erasable => true`, the link is then stored in
 //! `community_state.former_link`, so that deleting a user still erases the old audit log entries of
-//! their orders.
+//! their orders. A dropped personal column is stored there too.
 //!
 //! Most links are derived from foreign keys and have no trigger of their own. Dropping the key on
 //! `orders.user_id` also removes the link `items.order_id`. So the event triggers compare the whole
@@ -10,6 +10,7 @@
 use super::defaults;
 use super::former::{self, FormerLink};
 use super::link::Link;
+use super::personal_columns::{self, ValueColumn};
 use crate::attachment::module_script;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::EntryNames;
@@ -40,6 +41,8 @@ struct AuditedLink {
     link: Link,
     people: Option<Oid>,
     description: FormerLink,
+    /// The link's personal columns with their numbers, if the statement alters its table.
+    personal_columns: Vec<(i16, ValueColumn)>,
 }
 
 /// The links of audited tables before a DDL statement. Those that are missing afterwards get
@@ -114,8 +117,11 @@ pub fn after_statement(event: &DdlEvent) {
                 link,
                 people,
                 description,
+                personal_columns,
             } in links
             {
+                store_dropped_columns(link.table.oid, &description, personal_columns, at);
+
                 let parent = |link: &Link| link.parent.as_ref().map(|parent| parent.table);
                 let stays = now.iter().any(|new| {
                     new.column == link.column && parent(new) == parent(&link) && new.leads_to(people)
@@ -137,6 +143,29 @@ pub fn after_statement(event: &DdlEvent) {
             }
         });
     }
+}
+
+fn store_dropped_columns(
+    table: Oid,
+    link: &FormerLink,
+    mut columns: Vec<(i16, ValueColumn)>,
+    at: TimestampWithTimeZone,
+) {
+    columns.retain(|(number, _)| lookup::column_name(table, *number).is_none());
+    if !columns.is_empty() {
+        let dropped = columns.into_iter().map(|(_, column)| column).collect();
+        link.with_dropped_columns(dropped)
+            .store(&logs_of(table), at);
+    }
+}
+
+fn personal_columns_of(link: &Link) -> Vec<(i16, ValueColumn)> {
+    let mut columns = ValueColumn::all(&link.table);
+    columns
+        .retain(|column| personal_columns::has_staying_rows(link) && column.is_personal_for(link));
+    let with_number =
+        |column: ValueColumn| Some((lookup::column_number(link.table.oid, &column.name)?, column));
+    columns.into_iter().filter_map(with_number).collect()
 }
 
 /// Adds the new names of renamed tables to `former_link`. Each pair is a table before and after.
@@ -176,7 +205,15 @@ fn read_map_before(command: &DdlCommand) -> Option<MapBeforeDdl> {
             if tables().any(may_have_links) =>
         {
             warn_on_error(|| {
-                let links = audited_links();
+                let mut links = audited_links();
+                for one in &mut links {
+                    if command.action == DdlAction::Alter
+                        && tables().any(|table| table == one.link.table.oid)
+                    {
+                        one.personal_columns = personal_columns_of(&one.link);
+                    }
+                }
+
                 let dropped = tables().filter(|table| {
                     command.action != DdlAction::Alter
                         && links.iter().any(|one| one.link.table.oid == *table)
@@ -245,6 +282,7 @@ fn audited_links() -> Vec<AuditedLink> {
                 link: link.clone(),
                 people,
                 description: FormerLink::of(&link, people),
+                personal_columns: Vec::new(),
             }));
         }
     }

@@ -20,12 +20,14 @@ use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{self, columns};
 use crate::pg::trees::expression::has_word;
 use pgrx::pg_sys::{self, Oid};
+use serde::{Deserialize, Serialize};
 
 /// The letters in `pg_type.typcategory` of booleans, dates and times, enums, numbers, ranges and
 /// intervals. A removal changes such columns for its own bookkeeping, as with `updated_at`.
 const BOOKKEEPING_TYPES: &[u8] = b"BDENRT";
 
 /// A column whose logged values an erasure compares with each other, and with the live row.
+#[derive(Clone, Serialize, Deserialize)]
 pub struct ValueColumn {
     pub name: String,
     /// The column becomes personal in a row in which the person's removal overwrites it.
@@ -38,10 +40,12 @@ pub struct ValueColumn {
     copied_for: Vec<String>,
     /// The column is in a table of `shared` rows, and is named like `author_name` beside `user_id`.
     /// It may as well name a book's author, so it is not personal, and `doctor()` asks about it.
+    #[serde(skip)]
     pub may_copy_name: bool,
 }
 
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
 enum ColumnAnswer {
     Missing,
     Personal,
