@@ -213,6 +213,7 @@ impl<'a> SelectedTransactions<'a> {
         let result = attempt.finish(writer);
         if !staying.needs_repeat && !used_ids.is_empty() {
             used_entries::lock(layout, &used_ids);
+            arguments.waiting.known.refuse_new_waits(layout, &used_ids);
         }
         result
     }

@@ -81,7 +81,8 @@ pub fn restore(request: &RestoreRequest) -> String {
     }
     let overrides = read_overrides(&target, request.overrides);
     let layout = entries::layout(log, &recording);
-    if waiting_entries::blocks_restore(&layout, request.entry, &target, &key) {
+    let waits = waiting_entries::KnownWaits::read();
+    if waiting_entries::blocks_restore(&waits, &layout, request.entry, &target, &key) {
         error::raise(errors::erasure_waiting(&target.action(&key)));
     }
 
@@ -125,6 +126,7 @@ pub fn restore(request: &RestoreRequest) -> String {
         let changes = audited_row.changes().into_iter();
         let used_ids: Vec<_> = changes.map(|entry| entry.id).collect();
         used_entries::lock(&audited_row.reader.layout, &used_ids);
+        waits.refuse_new_waits(&layout, &used_ids);
         row
     })
 }

@@ -14,14 +14,57 @@ use crate::engines::audit::layout::EntryLayout;
 use crate::engines::audit::scope::table_index_of_entry;
 use crate::engines::audit::waiting::{self, WaitingPerson};
 use crate::engines::person::erasure::preview;
+use crate::error::{self, undo as errors};
 use crate::pg::query::Snapshot;
 use crate::undo::planning::target::UndoTarget;
 use pgrx::pg_sys::Oid;
 use std::cell::RefCell;
 use std::collections::{HashMap, HashSet};
 
+/// The people who were waiting when an undo or `restore_row` began.
+#[derive(Default)]
+pub struct KnownWaits(Vec<WaitingPerson>);
+
+impl KnownWaits {
+    pub fn read() -> KnownWaits {
+        KnownWaits(Snapshot::Latest.run(waiting::all))
+    }
+
+    /// Returns the people who were deleted after the transaction of `entry_id` began. The rows of a
+    /// person who had left before were no longer that person's when the transaction changed them.
+    fn deleted_since(&self, layout: &EntryLayout, entry_id: Option<&str>) -> Vec<WaitingPerson> {
+        if self.0.is_empty() {
+            return Vec::new();
+        }
+        let Some(entry) = entry_id.and_then(|id| entries::by_id(layout, id)) else {
+            return Vec::new();
+        };
+        let people = self.0.iter().cloned();
+        people
+            .filter(|one| Some(one.deleted_at) >= entry.origin.time)
+            .collect()
+    }
+
+    /// Raises 40001 if the call has used an entry of a person who has begun to wait meanwhile, as
+    /// when the call had to wait for the row that Wren's deletion had locked.
+    pub fn refuse_new_waits(&self, layout: &EntryLayout, used_ids: &[String]) {
+        let known: HashSet<_> = self.0.iter().map(identity).collect();
+        let mut new = Snapshot::Latest.run(waiting::all);
+        new.retain(|one| !known.contains(&identity(one)));
+        if new.is_empty() {
+            return;
+        }
+
+        let theirs = Snapshot::Latest.run(|| preview::examined_entries_of(&new, layout.log.table));
+        if used_ids.iter().any(|id| theirs.contains(id)) {
+            error::raise(errors::deleted_meanwhile(&layout.log.name()));
+        }
+    }
+}
+
 #[derive(Default)]
 pub struct WaitingEntries {
+    pub known: KnownWaits,
     log: Oid,
     ids: RefCell<HashSet<String>>,
     /// The waiting people whose own row the undone transactions have changed or deleted. Their
@@ -35,9 +78,13 @@ pub struct WaitingEntries {
 impl WaitingEntries {
     /// `entry_ids` has an entry of each transaction to undo, newest first.
     pub fn read(layout: &EntryLayout, entry_ids: &[String]) -> WaitingEntries {
-        let mut people = deleted_since(layout, entry_ids.last().map(String::as_str));
+        let known = KnownWaits::read();
+        let mut people = known.deleted_since(layout, entry_ids.last().map(String::as_str));
         if people.is_empty() {
-            return WaitingEntries::default();
+            return WaitingEntries {
+                known,
+                ..WaitingEntries::default()
+            };
         }
 
         let tables = log_tables::all(&layout.log);
@@ -67,6 +114,7 @@ impl WaitingEntries {
         let returning =
             people.extract_if(.., |one| changed.contains(&(one.people, one.id.clone())));
         let found = WaitingEntries {
+            known,
             log: layout.log.table,
             ids: RefCell::default(),
             returning: RefCell::new(returning.collect()),
@@ -112,12 +160,13 @@ impl WaitingEntries {
 /// Checks whether `restore_row` must not use the entry for the row `key`. It may use that of a
 /// waiting person's own row.
 pub fn blocks_restore(
+    known: &KnownWaits,
     layout: &EntryLayout,
     entry_id: &str,
     target: &UndoTarget,
     key: &PackedRow,
 ) -> bool {
-    let mut people = deleted_since(layout, Some(entry_id));
+    let mut people = known.deleted_since(layout, Some(entry_id));
     people.retain(|one| !target.relatives.contains(&one.people) || one.id != target.key_text(key));
     Snapshot::Latest
         .run(|| preview::entries_of(&people, layout.log.table))
@@ -126,18 +175,4 @@ pub fn blocks_restore(
 
 fn identity(person: &WaitingPerson) -> (Oid, &str, i64) {
     (person.people, &person.id, person.deleted_at)
-}
-
-/// Returns the waiting people who were deleted after the transaction of `entry_id` began. The rows
-/// of a person who had left before were no longer that person's when the transaction changed them.
-fn deleted_since(layout: &EntryLayout, entry_id: Option<&str>) -> Vec<WaitingPerson> {
-    let mut people = Snapshot::Latest.run(waiting::all);
-    if people.is_empty() {
-        return people;
-    }
-    let Some(entry) = entry_id.and_then(|id| entries::by_id(layout, id)) else {
-        return Vec::new();
-    };
-    people.retain(|one| Some(one.deleted_at) >= entry.origin.time);
-    people
 }

@@ -8,16 +8,32 @@ use crate::engines::person::map::defaults;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
+#[derive(Clone, Copy)]
+enum Wanted {
+    Erased,
+    Examined,
+}
+
 /// Returns the ids of the entries of `log` that would be erased if the deadlines of `people` passed
 /// now. The people must be ordered by table.
 pub fn entries_of(people: &[WaitingPerson], log: Oid) -> HashSet<String> {
+    search(people, log, Wanted::Erased)
+}
+
+/// Returns the result of [`entries_of`], and the other entries of all rows that the erasures would
+/// examine. After an undo's writes, an erasure would retain an `ip` that the undo has restored.
+pub fn examined_entries_of(people: &[WaitingPerson], log: Oid) -> HashSet<String> {
+    search(people, log, Wanted::Examined)
+}
+
+fn search(people: &[WaitingPerson], log: Oid, wanted: Wanted) -> HashSet<String> {
     let by_table = people.chunk_by(|one, other| one.people == other.people);
     by_table
-        .flat_map(|own| with_search_settings(|| entries_of_table(own, log)))
+        .flat_map(|own| with_search_settings(|| entries_of_table(own, log, wanted)))
         .collect()
 }
 
-fn entries_of_table(people: &[WaitingPerson], log: Oid) -> Vec<String> {
+fn entries_of_table(people: &[WaitingPerson], log: Oid, wanted: Wanted) -> Vec<String> {
     let table = people[0].people;
     let Some(key) = defaults::key_of(table) else {
         return Vec::new();
@@ -30,7 +46,11 @@ fn entries_of_table(people: &[WaitingPerson], log: Oid) -> Vec<String> {
     let mut entries = Vec::new();
     for (until, erasures) in delayed::as_if_due(&key, &pending) {
         let (mut job, person, known) = delayed::job_until(&links, &key, &erasures, until);
-        entries.extend(job.preview(&person, known, log));
+        let erased = job.preview(&person, known, log);
+        entries.extend(match wanted {
+            Wanted::Erased => erased,
+            Wanted::Examined => job.examined_entries(log),
+        });
     }
     entries
 }
