@@ -6,6 +6,7 @@ CREATE FUNCTION shown_in_brackets() RETURNS bigint LANGUAGE sql AS $$
     SELECT coalesce(max(contributors), 0) FROM community_core.benchmark('pay') $$;
 
 BEGIN;
+SELECT publish(dimensions => '{city}');
 SELECT publish();
 SELECT test.equal(shown_in_brackets(), 60, 'in the transaction of the create call');
 COMMIT;
@@ -20,6 +21,12 @@ TABLE pay;
 ROLLBACK TO before_reading;
 SELECT publish();
 SELECT test.equal(shown_in_brackets(), 0, 'after a read');
+ROLLBACK;
+
+BEGIN;
+SELECT publish();
+SELECT FROM community_core.benchmark_accuracy('pay');
+SELECT test.equal(shown_in_brackets(), 0, 'after a comparison with the true values');
 ROLLBACK;
 
 SELECT publish();

@@ -47,6 +47,11 @@ WITH mark AS (DELETE FROM <memory> WHERE person = <after_brackets> RETURNING res
 ended AS (DELETE FROM <memory> WHERE person = <everybody> AND rests_until = (TABLE mark) RETURNING rests_until)
 DELETE FROM <people> WHERE block IS NULL AND rests_until = (TABLE ended)";
 
+/// Also deletes the cooldowns that a repeated create call has started in this transaction.
+const DISCARD_UNREAD: &str = "
+DELETE FROM <people> WHERE true;
+DELETE FROM <memory> WHERE person <> <everybody>";
+
 const HAS_COOLDOWNS: &str = "SELECT EXISTS (SELECT FROM <memory> WHERE rests_until > now())";
 
 const DISCARD_REPORTS: &str = "
@@ -120,7 +125,7 @@ pub fn switch(view: Oid, former: Option<&str>) {
 fn switch_to_brackets(name: &BenchmarkName) {
     execute_with_mark(name, END_MARKED_COOLDOWN);
     if unread::contains(name) {
-        query::execute_ddl(&name.sql("DELETE FROM <people> WHERE block IS NOT NULL"));
+        query::execute_ddl(&name.sql(DISCARD_UNREAD));
     }
     cooldown::suppress_all_blocks(name);
     if name.layout() >= Layout::V0_4 {
