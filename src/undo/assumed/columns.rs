@@ -38,8 +38,9 @@ pub struct AssumedReference {
     /// The [`comparable_type`] of the id.
     id_type: Oid,
     type_column: Option<TypeColumn>,
-    /// The table in which the column's name ends. Beside a type column, it applies to the values
-    /// that spell no table, as for `order_id` with the `order_type` `express`.
+    /// The table whose name ends the column's name, such as `posts` for `last_post_id`. If there is
+    /// a type column, this is the fallback for values that spell no table: `order_id` still
+    /// references `orders` in a row whose `order_type` is `express`.
     named: Option<Rc<ParentTable>>,
     schema: Rc<AuditedSchema>,
 }
@@ -210,7 +211,9 @@ impl ReferenceFinder {
         let is_ignored = |name: &String| self.ignored.contains(&(table.oid, name.clone()));
         ids.retain(|id| !is_used(id.name) && !is_ignored(id.name));
         content_types.retain(|column| !is_used(column.name));
-        // An ignored `object_id` is removed only now, so that its content type is not left over.
+        // Apply the option `ignore_references` to `found` only now. If an ignored `object_id` were
+        // removed earlier, its `content_type_id` would look unused, and be paired with an unrelated
+        // id column below.
         found.retain(|one| !is_ignored(&one.columns[0]));
         if let ([id], [column]) = (&ids[..], &content_types[..]) {
             let tables = schema.content_types(constrained_to(column.name));
@@ -368,9 +371,12 @@ impl AuditedSchema {
             .clone()
     }
 
-    /// `types` has the id, the default table name and the model of each content type. If no table
-    /// has the default name, the model has set `db_table`. It then gets a table of no other model
-    /// whose name spells it, also after a prefix, such as `posts` or `django_flatpage`.
+    /// Maps the ids of Django's content types to tables. `types` has the id, the default table name
+    /// (`blog_post`) and the model (`post`) of each content type.
+    ///
+    /// If no table has the default name, the model has set `db_table`. It then gets a table that is
+    /// no other model's default, and whose name spells the model with or without a prefix: `posts`
+    /// for `post`, or `django_flatpage` for `flatpage`.
     fn tables_of_content_types(
         &self,
         types: Vec<(String, String, String)>,

@@ -42,8 +42,9 @@ struct LoggedChildren {
 }
 
 struct LoggedChild {
-    /// The number of newer transactions in the request, if only the request wrote the reference.
-    /// Otherwise 0.
+    /// The position of the request's transaction that wrote the reference, where 0 is the newest
+    /// and is reverted first. If several wrote it, the newest counts. It is also 0 if a transaction
+    /// outside the request wrote the reference, so that no later step is expected to remove it.
     position: usize,
     /// In a table without a primary key, the number of rows that have gained the reference and not
     /// lost it.
@@ -98,8 +99,12 @@ impl Evidence {
         }
     }
 
-    /// The request's own deletions do not count. If it deleted a post, and its comments in a second
-    /// transaction, the comments are restored first. They stay with the post if that cannot return.
+    /// Returns the table and primary key of each possible parent that a transaction outside the
+    /// request has deleted since `start`.
+    ///
+    /// The request's own deletions are excluded. If it deleted a post, and the post's comments in a
+    /// second transaction, the revert restores the comments first, and must not report their parent
+    /// as missing. If the post then cannot be restored, the comments stay deleted with it.
     fn deleted_parents(
         keys: &AssumedKeys,
         layout: &EntryLayout,
@@ -265,8 +270,9 @@ impl LoggedChildren {
         let mut found = Vec::new();
         for (parent, children) in parents {
             for (key, child) in children {
-                // Without a constraint, an older transaction can have written the reference before
-                // its parent. The revert will still remove it, unless the child has to stay.
+                // Without a constraint, a request can insert a comment in one transaction, and its
+                // post in a later one. The revert then reaches the post first. The comment does not
+                // keep the post, because a later step removes it, unless it has to stay.
                 let is_removed_later = child.position > position
                     && !staying.has_row(&UndoRowId {
                         table,

@@ -30,8 +30,9 @@ impl KnownWaits {
         KnownWaits(Snapshot::Latest.run(waiting::all))
     }
 
-    /// Returns the people who were deleted after the transaction of `entry_id` began. The rows of a
-    /// person who had left before were no longer that person's when the transaction changed them.
+    /// Returns the waiting people who were deleted after the transaction of `entry_id` began. If
+    /// Wren left on Monday and the transaction changed her former diary on Tuesday, the diary was
+    /// no longer hers, so her waiting erasure does not restrict the undo.
     fn deleted_since(&self, layout: &EntryLayout, entry_id: Option<&str>) -> Vec<WaitingPerson> {
         if self.0.is_empty() {
             return Vec::new();

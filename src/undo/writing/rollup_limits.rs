@@ -41,8 +41,10 @@ impl RollupLimits {
 
     pub fn affected_by(&self, targets: &[UndoTarget], writes: &[UndoWrite]) -> AffectedLimits {
         let mut written: Vec<_> = by_table(writes).map(|(index, _)| &targets[index]).collect();
-        // Each child table has its own UPDATE of the parent. Under `sold + reserved <= seats`, the
-        // reverse of the transaction's order leads through the states that it passed itself.
+        // Apply the rollups of the table that was changed last first. Each child table has its own
+        // UPDATE of the parent, and each UPDATE must pass `sold + reserved <= seats`. If the
+        // transaction deleted a reservation and then inserted a ticket, its undo must lower `sold`
+        // before it raises `reserved`.
         written.sort_by_key(|target| Reverse(target.last_change));
 
         let mut affected = AffectedLimits::default();

@@ -27,27 +27,35 @@ use pgrx::pg_sys::Oid;
 
 pub const NAME: &str = "brackets";
 
-/// The copy of a reset option. Removing the copy would drop a trigger, and block all readers.
+/// The value that the option's copy on `<name>_benchmark` gets when the option is reset. Options
+/// are stored in a trigger, so removing the copy would run DROP TRIGGER, whose lock blocks all
+/// readers.
 const OFF: &str = "off";
 
-/// The key of a row in `<name>_memory` that ends together with the cooldown for everybody, if only
-/// the reset of the option has caused that cooldown.
+/// The key of a marker row in `<name>_memory`, the table of cooldowns. The marker means that the
+/// cooldown for everybody was caused only by resetting the option, so setting the option again may
+/// end it. Both rows have the same `rests_until`.
 const AFTER_BRACKETS: &str = "'00000000-0000-0000-0000-000000000001'::uuid";
 
-/// Must run before the cooldown for everybody starts, to see whether one is already in effect.
+/// Inserts the marker [`AFTER_BRACKETS`], unless a cooldown for everybody is already in effect for
+/// another reason, such as `note_lost_commits()`. It must run before the reset starts its own
+/// cooldown for everybody, or it would find that one.
 const MARK_COOLDOWN: &str = "
 DELETE FROM <memory> WHERE person = <after_brackets>;
 INSERT INTO <memory> SELECT <after_brackets>, now() + <cooldown>
 WHERE NOT EXISTS (SELECT FROM <memory> WHERE person = <everybody> AND rests_until > now())";
 
-/// Ends a marked cooldown, also for the people to whom a refresh has copied it. `<name>_memory`
-/// still has the cooldowns that they had before.
+/// Ends the cooldown for everybody if it has the marker [`AFTER_BRACKETS`]. A refresh may have
+/// copied that cooldown to people's rows in `<name>_people`, so those rows are deleted too. The
+/// cooldowns that individual people had before remain in `<name>_memory`.
 const END_MARKED_COOLDOWN: &str = "
 WITH mark AS (DELETE FROM <memory> WHERE person = <after_brackets> RETURNING rests_until),
 ended AS (DELETE FROM <memory> WHERE person = <everybody> AND rests_until = (TABLE mark) RETURNING rests_until)
 DELETE FROM <people> WHERE block IS NULL AND rests_until = (TABLE ended)";
 
-/// Also deletes the cooldowns that a repeated create call has started in this transaction.
+/// Deletes the people of an [`unread`] benchmark, so that suppressing its blocks starts no
+/// cooldown. If the transaction has repeated the create call, that call may have started cooldowns
+/// for the members of these unpublished blocks, and they are deleted too.
 const DISCARD_UNREAD: &str = "
 DELETE FROM <people> WHERE true;
 DELETE FROM <memory> WHERE person <> <everybody>";
@@ -163,7 +171,8 @@ pub fn keep_after_create(name: &BenchmarkName) {
 pub fn refresh(name: &BenchmarkName) {
     queue::flush();
     query::execute_ddl(&name.sql(DISCARD_REPORTS));
-    // The reports include the row with which an error in a view hides the benchmark.
+    // `DISCARD_REPORTS` has also deleted the row of `<name>_withdrawn` that hides the benchmark
+    // while its view raises errors. Read the view, so that the refresh fails if it is still broken.
     if PersonView::of(name).is_some() {
         query::execute_ddl(&name.sql(failure::READ_SOURCE));
     }

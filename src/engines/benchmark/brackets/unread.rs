@@ -15,7 +15,8 @@ backend_state! {
     };
 }
 
-/// A rollback to a savepoint changes nothing, because the client has seen what it has read.
+/// Clears the list only for the whole transaction (`first` is 0). A benchmark that was read after a
+/// savepoint still counts as read after ROLLBACK TO, because the client has seen its statistics.
 fn forget(first: SubTransactionId) {
     if first == 0 {
         UNREAD.take();

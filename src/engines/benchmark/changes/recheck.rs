@@ -29,7 +29,9 @@ use std::rc::Rc;
 /// subquery with GROUP BY, but computes it for everybody under `subject = ANY ($1)`. More people
 /// share one query, because some views are computed whole under either condition.
 const MOST_SINGLE_READS: usize = 16;
-/// Limits the entries in PostgreSQL's shared table of locks. One lock on everybody replaces more.
+/// A commit locks up to this many people individually. For more people it acquires one exclusive
+/// lock on all people of the benchmark, so that a bulk write cannot fill PostgreSQL's shared lock
+/// table.
 const MOST_LOCKED_PEOPLE: usize = 50;
 /// Limits the size of an array of ids.
 const IDS_PER_STATEMENT: usize = 250_000;
@@ -49,7 +51,9 @@ pub enum CheckTime {
     AtCommit,
 }
 
-/// The value of a tied column in a changed row.
+/// The value of a *tied* column in a changed row. Such a column identifies the only person whom the
+/// row can affect, either directly (`orders.user_id`) or through a *link* table (`items.order_id`,
+/// through `orders`).
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ChangedId {
     /// With a link, `id` is a key of that table, such as an order's id. Otherwise it is a person's.
@@ -57,7 +61,9 @@ pub struct ChangedId {
     pub id: PersonId,
 }
 
-/// The table that maps a key to a person. It has no names, which the transaction may still change.
+/// The table that maps a key to a person, as `orders` maps `id` to `user_id`. It is stored as an
+/// OID and column numbers, because the transaction may rename the table or its columns before it
+/// commits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct LinkColumns {
     pub table: u32,
@@ -184,7 +190,9 @@ impl Checker {
             }
         }
 
-        // If the transaction has changed the type of the ids, its create call has read everybody.
+        // Skip the ids that the source's column cannot contain, such as integers that were
+        // collected before this transaction migrated the ids to `uuid`. No change is missed,
+        // because the create call that follows such a migration has read everybody.
         people.retain(|person| self.source_id.fits(person));
         people.sort_unstable();
         people.dedup();

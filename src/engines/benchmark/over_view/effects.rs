@@ -30,8 +30,10 @@ impl Effect {
         self >= Effect::Presence
     }
 
-    /// Returns the stronger effect, but keeps `Presence`. A table that removes a row also removes
-    /// its consent, and an error should still report the condition that reads the table.
+    /// Returns the stronger effect, except that `Presence` is not raised to `Consent`. Under
+    /// `WHERE teams.is_active`, a team can remove a person's row, and the consent column with it.
+    /// If the view is refused for that, the error should report a condition on `teams`, and not a
+    /// consent.
     fn at_least(self, other: Effect) -> Effect {
         if self.can_withdraw() {
             self

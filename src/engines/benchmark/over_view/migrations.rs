@@ -54,8 +54,9 @@ pub fn follow_replaced_view(name: &BenchmarkName, replaced: Oid) {
     let Some(target) = PersonView::of(name) else {
         return;
     };
-    // pg_dump restores a view that groups by a primary key in two steps, the second of which can
-    // come between the triggers of two tables.
+    // Do nothing during a restore. pg_dump writes a view that groups by a primary key as a
+    // placeholder, and a later CREATE OR REPLACE VIEW. That statement can run when only some tables
+    // have their triggers, and the view would be refused for the missing ones.
     if !rewrite::relations_of_view(target.view.oid).contains(&replaced)
         || writer::is_restore(target.view.owner)
     {

@@ -90,8 +90,10 @@ impl WatchPlan {
             return Err(errors::computed_subject(&view).into());
         }
 
-        // Report a consent before a condition, and a table without triggers before those that are
-        // linked through it.
+        // The error reports only the first table that makes the view unsafe, so sort by cause. A
+        // table that cannot have triggers, such as a materialized view, comes first, because it
+        // also breaks the ties of the tables that are linked through it. Then a table that supplies
+        // the consent precedes one that only a condition reads.
         tables.sort_by_key(|(table, effect, _)| (is_watchable(table), *effect != Effect::Consent));
         let mut uses = Vec::new();
         for (table, effect, tied) in tables {

@@ -77,7 +77,8 @@ impl<'a> Ties<'a> {
         own.map(|(column, value)| (column.number, *value)).collect()
     }
 
-    /// The person's id replaces a link's key, because it needs no lookup.
+    /// Records that a column is tied. If it is tied both directly and through a link, the direct
+    /// tie is kept, because the person can then be identified without a query on the link's table.
     fn add(&mut self, relation: RelationId, number: i16, value: TiedValue) {
         let column = RelationColumn { relation, number };
         let is_better = |known: &TiedValue| value == TiedValue::PersonId && *known != value;
@@ -234,8 +235,9 @@ impl<'a> Ties<'a> {
 
     fn is_single(&self, select: &Select, join: &Join, relation: RelationId) -> bool {
         let is_fixed = |term: &Term| self.is_fixed(select, term);
-        // If an outer join also tests a varying column, it finds the row for only some of the
-        // person's rows.
+        // `LEFT JOIN teams ON teams.id = users.team_id AND orders.total > 100` finds the team for
+        // some of a user's orders, and NULL for the others. So the table of an outer join is single
+        // only if all of the join's conditions are the same for all of the person's rows.
         let always_matches = || {
             let is_given = |term: &Term| self.is_fixed_besides(select, term, Some(relation));
             !join.is_full && join.relations.len() == 1 && join.conditions.iter().all(is_given)

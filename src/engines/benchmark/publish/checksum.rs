@@ -28,8 +28,10 @@ SELECT false, count(*), sum(<row_hash>) FROM <consenting> AS source WHERE <subje
 const OF_SOURCE_WITH_RANGE: &str = "
 SELECT is_outside, count(*), sum(<row_hash>) FROM <consenting> AS source WHERE <subject> <> ALL ($1) OR is_outside GROUP BY 1";
 
-/// Each hash is the seed of the next. The array comes first, because its hash ignores the seed if
-/// it is empty or has only NULLs. For the same reason, the key $2 is added again.
+/// Hashes a person's dimensions, id and value in that order, with each hash as the seed of the
+/// next. `hash_array_extended` ignores its seed if the array is empty or has only NULLs, so in a
+/// later position it would discard the earlier hashes. It would also discard the random key $2,
+/// which [`SEED`] therefore applies again with XOR.
 const ROW_HASH: &str = "hashfloat8extended(value, <id_hash>)";
 const SEED: &str = "hash_array_extended(dimensions COLLATE \"C\", $2) # $2";
 

@@ -69,8 +69,9 @@ pub fn findings() -> Vec<Finding> {
     let mut by_log = Vec::<(Table, Vec<&Declared>)>::new();
     for people in &open {
         for log in job::current_logs(&links, people.table.oid) {
-            // A table that could not get the option needs no answer. If it has the option although
-            // another table has too, the owner must choose one.
+            // Ask about a table in two cases: neither it nor another table of this log has
+            // `is_actor`, or both have it and the owner must choose one. If only `employees` has
+            // the option, do not ask about `customers`, for which `set_option` would refuse it.
             let has_rival = actors.rival_in(&log, people, &links).is_some();
             if has_rival != is_actor(people.table.oid) {
                 continue;

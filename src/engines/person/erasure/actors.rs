@@ -53,7 +53,9 @@ impl ActorTables {
             if only_log.is_some_and(|only| only != log.oid) {
                 continue;
             }
-            // `set_option` refuses a second table, but that may have been audited only afterwards.
+            // `set_option` refuses `is_actor` for a second table of the same log. But `customers`
+            // and `employees` can both get the option first, and be audited in one log afterwards.
+            // Actor 1 could then be either person, so warn and leave this log's actors unchanged.
             let is_in_log = |other: &&Declared| {
                 let other_log = AuditedTable::of(other.table.oid).and_then(|audited| audited.log());
                 other_log.is_some_and(|other_log| other_log.oid == log.oid)

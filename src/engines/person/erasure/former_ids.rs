@@ -30,7 +30,8 @@ impl IdPeriods {
         for id in ids {
             let histories = people.histories(id);
             let begun = histories.partition_point(|one| one.versions[0].moment <= until);
-            // A person who moved from this id to another one before is somebody else.
+            // If Ada changed her id from `ada` to `countess`, and a newcomer who took `ada` is
+            // being erased, the id counts as the newcomer's only after Ada's history under it.
             let previous_holder = histories[..begun.saturating_sub(1)]
                 .iter()
                 .rposition(|history| history.status == RowStatus::Moved);
@@ -44,7 +45,9 @@ impl IdPeriods {
                 while let Some((key, index)) = earlier {
                     let histories = people.histories(&key);
                     earlier = predecessor(people, &histories[index]);
-                    // A column without a foreign key keeps the former id after the UPDATE.
+                    // The period lasts until another row gets the former id, and not only until the
+                    // UPDATE. A `comments.user_id` without a foreign key still has `ada` after Ada
+                    // has become `countess`.
                     former.push((
                         key,
                         start(&histories, index)..=end_of_key(&histories, index),
@@ -73,7 +76,8 @@ impl IdPeriods {
         self.periods.get(id).cloned().unwrap_or(vec![ALWAYS])
     }
 
-    /// Returns `None` if no UPDATE has moved a person to or from this id.
+    /// Checks whether `id` belonged to one of the people at `moment`. Returns `None` unless it is a
+    /// former id of theirs, such as `ada`, or an UPDATE has moved an earlier holder away from it.
     pub fn was_own_at(&self, id: &str, moment: i64) -> Option<bool> {
         let periods = self.periods.get(id)?;
         Some(periods.iter().any(|period| period.contains(&moment)))

@@ -108,7 +108,8 @@ pub fn start_waiting(people: Oid, ids: Vec<String>, erase_after: Option<i64>) {
     }
     let ids: Vec<_> = marked.into_iter().collect();
 
-    // An earlier mark is still waiting if it was removed while triggers were disabled.
+    // If `deleted_at` was set and then cleared while triggers were disabled, the erasure for that
+    // earlier mark is still waiting. Cancel it, so that the person gets the full wait from now.
     waiting::cancel_last(&[people], ids.clone(), WaitCause::Mark);
     pending::write_without_keys(people, ids.clone(), PendingKind::WaitingMarked);
     waiting::add_marks(people, ids, erase_after.unwrap_or(DEFAULT_DELAY));

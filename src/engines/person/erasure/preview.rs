@@ -21,7 +21,8 @@ pub fn entries_of(people: &[WaitingPerson], log: Oid) -> HashSet<String> {
 }
 
 /// Returns the result of [`entries_of`], and the other entries of all rows that the erasures would
-/// examine. After an undo's writes, an erasure would retain an `ip` that the undo has restored.
+/// examine. Use this after an undo has written. If the undo has restored a comment's `ip`, the live
+/// row has that value again, so [`entries_of`] would omit the entry that it came from.
 pub fn examined_entries_of(people: &[WaitingPerson], log: Oid) -> HashSet<String> {
     search(people, log, Wanted::Examined)
 }

@@ -169,9 +169,12 @@ impl StayingRows<'_> {
         known.or_default().extend(periods);
     }
 
-    /// Returns the child links whose rows are the person's while their parent is, each as its
-    /// position in `visit.children` and its index. Other people's replies to her post are not. A
-    /// key to a slug is skipped, because another parent may have had that slug before.
+    /// Returns the child links whose rows belong to the person while their parent row does, as the
+    /// images of her post do. Other people's replies to her post do not. Each link is returned as
+    /// its position in `visit.children` and its index in `discovery.links`.
+    ///
+    /// A child that references `posts.slug` instead of the primary key is skipped, because another
+    /// post may have had that slug before.
     fn followed_children(&self, visit: &Visit) -> Vec<(usize, usize)> {
         let link = visit.link;
         if !finds_own_rows(link) && link.case != LinkCase::Child {
@@ -207,8 +210,10 @@ impl StayingRows<'_> {
         if !searched.is_empty() {
             keys = found.keys.clone();
             live = found.live.clone();
-            // A deletion has not looked for live rows if the link erases only deleted ones. The log
-            // does not show the link of a row that is older than auditing.
+            // After a deletion, `discovery` has not read the live rows of a link that erases only
+            // deleted rows. Read them now, because the log may not show the `user_id` of a comment
+            // that is older than auditing. That is unnecessary if the person's row is gone and the
+            // link is a direct foreign key, since no live row can reference it then.
             if self.discovery.reason == Reason::Deletion
                 && link.erasure_scope() == ErasureScope::Deleted
                 && (self.person_stays || link.action.is_none() || !link.is_direct())
@@ -230,8 +235,9 @@ impl StayingRows<'_> {
             if has_children || columns.iter().any(|column| column.is_personal_for(link)) {
                 keys.extend(children.iter().cloned());
             } else {
-                // Only a removal can make a column personal here, so skip the rows that have not
-                // changed since. The log's indexes find the others.
+                // No column of this table is always personal, so a row matters only if a removal
+                // has overwritten one of its values. Search the log by the live children's primary
+                // keys, which it indexes, and only from the start of the first removal.
                 wanted.column = None;
                 wanted.values = children.iter().cloned().collect();
                 let starts = self
@@ -269,8 +275,9 @@ impl StayingRows<'_> {
             let [old, new] = version.values(&indexes);
             let is_own = |value: &LinkValue| self.leads_to_person(link_index, value, version);
 
-            // An erased entry may have handed the row over, unless an earlier erasure of this
-            // person has stored that the row was hers then.
+            // An erased entry no longer shows `user_id`, so it may have given the row to somebody
+            // else. Assume that it ends the person's time, unless an earlier erasure of this person
+            // has stored that the row was hers at that entry.
             let (was_own, stays_own) = if version.is_erased {
                 let begun = history.versions[0].moment..=version.moment;
                 let is_stored = stored_since.is_some_and(|since| begun.contains(&since));
@@ -351,7 +358,9 @@ impl StayingRows<'_> {
         time: &OwnTime,
         always_personal: &[bool],
     ) -> Vec<usize> {
-        // A link to a parent does not show which of the people the row belongs to.
+        // One erasure can cover several people. `comments.user_id` shows whose row this is, so only
+        // that person's removals count. `attachments.comment_id` does not, so the removals of all
+        // the people count.
         let id = time.value.as_ref().filter(|_| link.parent.is_none());
         let own_removals = id.and_then(|id| self.removals.get(&id.concat()));
         let is_removal = |entry: &EntryFingerprints| {

@@ -35,8 +35,8 @@ pub struct ValueColumn {
     /// The type or the name suggests a personal value, such as an IP address.
     looks_personal: bool,
     answer: ColumnAnswer,
-    /// The keys to people beside which the column is named like a copy: `editor_id` for
-    /// `editor_email`.
+    /// The columns that reference the person whose value this column seems to copy, judging by the
+    /// names. For `editor_email`, this has `editor_id`.
     copied_for: Vec<String>,
     /// The column is in a table of `shared` rows, and is named like `author_name` beside `user_id`.
     /// It may as well name a book's author, so it is not personal, and `doctor()` asks about it.
@@ -145,7 +145,8 @@ fn keys_to_people(foreign_keys: &ForeignKeys, declared: &[&Entry]) -> Vec<String
     let mut keys = Vec::new();
     for key in foreign_keys.iter() {
         let parent = key.parent.table;
-        // A key to a table with one row per person, such as `profiles`, can hold their id too.
+        // `comments.profile_id` holds a person's id too if the column that it references, such as
+        // `profiles.id`, is itself a foreign key to `users`. Any foreign key on that column counts.
         let is_id = || ForeignKeys::of_table(parent).action(&key.parent).is_some();
         if store::has::<People>(parent) || catalog::find("auth", "users") == Some(parent) || is_id()
         {

@@ -42,8 +42,11 @@ pub fn refuse_key(table: &Table, column_name: &str) -> ! {
     ))
 }
 
-/// Checks whether the column was declared personal, or could be personal by its type or name. A
-/// `username` that seems to be a key is answered like one.
+/// Checks whether the column was declared personal, or could be personal by its type or name.
+/// `declare_rows` then takes the answer `no` to mean that the column's values are not personal.
+///
+/// A column such as `username`, which only may copy a name, is excluded if it also looks like a
+/// reference to a person. For that column, `no` means that it is no such reference.
 pub fn can_be_personal(table: &Table, name: &str) -> bool {
     let is_declared =
         map::declared(table.oid, name).is_some_and(|old| old.answer == Some(Answer::Personal));

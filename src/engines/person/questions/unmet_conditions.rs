@@ -139,9 +139,9 @@ fn type_column(table: &Table, condition: &str) -> Option<String> {
     })
 }
 
-/// Returns the SQL that repeats the declaration with `condition`. Only `declare_personal_data` has
-/// that argument, and only `declare_rows` stores the answer `shared`, for which it keeps the
-/// condition.
+/// Returns the SQL that repeats the declaration with `condition`. A declaration with the answer
+/// `shared` needs two calls: `declare_personal_data` sets the condition but cannot store that
+/// answer, and `declare_rows` then restores the answer and keeps the condition.
 fn calls(table: &Table, entry: &Entry, condition: String) -> String {
     let with_condition = Entry {
         condition: Some(condition),
