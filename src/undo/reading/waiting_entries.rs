@@ -49,9 +49,14 @@ impl KnownWaits {
     /// Raises 40001 if the call has used an entry of a person who has begun to wait meanwhile, as
     /// when the call had to wait for the row that Wren's deletion had locked.
     pub fn refuse_new_waits(&self, layout: &EntryLayout, used_ids: &[String]) {
-        let known: HashSet<_> = self.0.iter().map(identity).collect();
+        let people = self.0.iter();
+        let known: HashMap<_, _> = people
+            .map(|one| ((one.people, &one.id), one.deleted_at))
+            .collect();
         let mut new = Snapshot::Latest.run(waiting::all);
-        new.retain(|one| !known.contains(&identity(one)));
+        // An earlier time is no new deletion. It appears if the call has cancelled the later one of
+        // an id's two deletions.
+        new.retain(|one| known.get(&(one.people, &one.id)) < Some(&one.deleted_at));
         if new.is_empty() {
             return;
         }
