@@ -1,6 +1,7 @@
 //! Claims about the loader in `examples/stackexchange`, which is built and run as a user would.
 
 use crate::claims::support::cluster::{Cluster, Database, shared_data};
+use crate::claims::support::installation::build_command;
 use crate::claims::support::long::short_or_long;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
@@ -14,16 +15,13 @@ fn loader() -> &'static Path {
             "--example stackexchange --features client-tests/loader",
             "--manifest-path examples/stackexchange/Cargo.toml --target-dir target/examples",
         );
-        let output = Command::new("cargo")
-            .current_dir(env!("CHECKOUT"))
+        let output = build_command("cargo")
             .args([
                 "build",
                 "--locked",
                 "--message-format=json-render-diagnostics",
             ])
             .args(choice.split(' '))
-            // scripts/test sets it for the harness. Cargo would build the dependencies again.
-            .env_remove("RUSTC_BOOTSTRAP")
             .output()
             .expect("run cargo");
         let errors = String::from_utf8_lossy(&output.stderr);

@@ -4,6 +4,7 @@
 use crate::claims::support::cluster::{
     Cluster, Database, extension_directory, library_directory, pg_config_program,
 };
+use crate::claims::support::installation::build_command;
 use crate::claims::support::populated::{commands_after, faults, lived_in, texts};
 use std::os::unix::fs::MetadataExt;
 use std::process::Command;
@@ -19,10 +20,8 @@ fn installing_again_leaves_running_sessions_alone() {
     let library = library_directory().join("community_core.so");
     let inode = || std::fs::metadata(&library).expect("the library").ino();
     let before = inode();
-    let installed = Command::new(concat!(env!("CHECKOUT"), "/scripts/install"))
+    let installed = build_command(concat!(env!("CHECKOUT"), "/scripts/install"))
         .args([&pg_config_program().display().to_string(), "--test"])
-        // `scripts/test` sets it for the times of the tests, and Cargo would build everything again.
-        .env_remove("RUSTC_BOOTSTRAP")
         .output()
         .expect("run scripts/install");
     let error = String::from_utf8_lossy(&installed.stderr);

@@ -23,8 +23,7 @@ pub fn library_is_installed() {
     INSTALLED.call_once(|| {
         let program = std::env::var_os("CARGO_PGRX").unwrap_or_else(|| env!("CARGO").into());
         let needs_sudo = std::env::var_os("CARGO_PGRX_TEST_RUNAS").is_some();
-        let output = Command::new(program)
-            .current_dir(env!("CHECKOUT"))
+        let output = build_command(program)
             .args(["pgrx", "install", "--test", "--no-default-features"])
             .args(["--features", &format!("{VERSION} pg_test"), "--pg-config"])
             .arg(pg_config().path().expect("pg_config"))
@@ -34,6 +33,28 @@ pub fn library_is_installed() {
         let error = String::from_utf8_lossy(&output.stderr);
         assert!(output.status.success(), "cargo pgrx install: {error}");
     });
+}
+
+/// Returns a command that runs Cargo in the checkout, and can reuse the builds of a shell.
+///
+/// Cargo gives a test variables such as `CARGO_PKG_NAME`, and `scripts/test` adds `RUSTC_BOOTSTRAP`.
+/// The build scripts of dependencies watch them, so the whole extension would be compiled again.
+pub fn build_command(program: impl AsRef<std::ffi::OsStr>) -> Command {
+    let prefixes = [
+        "CARGO_PKG_",
+        "CARGO_MANIFEST_",
+        "OUT_DIR",
+        "RUSTC_BOOTSTRAP",
+    ];
+    let mut command = Command::new(program);
+    for (name, _) in std::env::vars_os() {
+        let text = name.to_string_lossy();
+        if prefixes.iter().any(|prefix| text.starts_with(prefix)) {
+            command.env_remove(&name);
+        }
+    }
+    command.current_dir(env!("CHECKOUT"));
+    command
 }
 
 /// Runs `work` when the process ends. If it panics, the run fails.
