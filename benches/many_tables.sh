@@ -52,7 +52,12 @@ SELECT community_core.declare_people('users');
 SELECT community_core.declare_rows('items', 'order_id', 'own');
 VACUUM ANALYZE;
 SQL
-    for _ in $(seq "$rounds"); do cpu_time "keys_$type" "community_core.export_person_of('users', '1')"; done >"$cluster/export.$type"
+done
+# An export is short, so it gets more rounds. The two types take turns, because the machine's speed drifts.
+for _ in $(seq $((3 * rounds))); do
+    for type in integer bigint; do
+        cpu_time "keys_$type" "community_core.export_person_of('users', '1')" >>"$cluster/export.$type"
+    done
 done
 
 report_heading
