@@ -72,8 +72,15 @@ pub fn is_named_like_an_id(column: &str) -> bool {
     only_acts(column) || ID_WORDS.split_whitespace().any(|word| word == last)
 }
 
+/// The endings, without underscores, of ids that identify a person and reference no row.
+const PERSONAL_IDS: &str =
+    "taxid vatid nationalid governmentid citizenid passportid deviceid advertisingid";
+
 /// Checks whether even a text column of this name is a key, as `editor_id` and `updated_by` are.
 pub fn is_named_like_a_key(column: &str) -> bool {
+    if ends_in_one_of(column, PERSONAL_IDS) {
+        return false;
+    }
     let last = words(column).pop().unwrap_or_default();
     ["id", "ids", "uid", "uuid", "guid"].contains(&last.as_str()) || names_a_doer(column)
 }
@@ -111,6 +118,11 @@ pub fn is_named_like_copy(column: &str, key: &str) -> bool {
             .strip_prefix(&stem.concat())
             .is_some_and(is_copied),
     }
+}
+
+/// Checks whether a column of a table of people is named like a person's name or address.
+pub fn is_named_like_own_value(column: &str) -> bool {
+    ends_in_one_of(column, COPIED) || is_named_personal(column)
 }
 
 /// Words for the person who has written or owns a row.

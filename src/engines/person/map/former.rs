@@ -13,7 +13,7 @@
 use super::case::{Declaration, ErasureScope, LinkCase};
 use super::foreign_keys::{ForeignKeys, Parent};
 use super::link::{Ended, Link};
-use super::personal_columns::ValueColumn;
+use super::personal_columns::{DroppedColumn, ValueColumn};
 use crate::attachment::argument;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{DatedColumn, EntryNames, LoggedTable, NOW};
@@ -106,7 +106,7 @@ pub struct FormerLink {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     is_forgotten: bool,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    dropped_columns: Vec<ValueColumn>,
+    dropped_columns: Vec<DroppedColumn>,
 }
 
 impl FormerLink {
@@ -145,7 +145,7 @@ impl FormerLink {
     }
 
     /// Returns the copy of this link that remembers its dropped personal `columns`.
-    pub fn with_dropped_columns(&self, columns: Vec<ValueColumn>) -> FormerLink {
+    pub fn with_dropped_columns(&self, columns: Vec<DroppedColumn>) -> FormerLink {
         FormerLink {
             is_forgotten: true,
             dropped_columns: columns,
@@ -329,7 +329,7 @@ pub fn dropped_columns(table: &Table) -> Vec<ValueColumn> {
     let mut found = BTreeMap::new();
     for StoredLink { link, .. } in read() {
         if link.table.has(&table.name) {
-            let columns = link.dropped_columns.into_iter();
+            let columns = link.dropped_columns.into_iter().map(ValueColumn::from);
             found.extend(columns.map(|column| (column.name.clone(), column)));
         }
     }

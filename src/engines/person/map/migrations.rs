@@ -10,7 +10,7 @@
 use super::defaults;
 use super::former::{self, FormerLink};
 use super::link::Link;
-use super::personal_columns::{self, ValueColumn};
+use super::personal_columns::{self, DroppedColumn, ValueColumn};
 use crate::attachment::module_script;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::EntryNames;
@@ -42,7 +42,7 @@ struct AuditedLink {
     people: Option<Oid>,
     description: FormerLink,
     /// The link's personal columns with their numbers, if the statement alters its table.
-    personal_columns: Vec<(i16, ValueColumn)>,
+    personal_columns: Vec<(i16, DroppedColumn)>,
 }
 
 /// The links of audited tables before a DDL statement. Those that are missing afterwards get
@@ -148,7 +148,7 @@ pub fn after_statement(event: &DdlEvent) {
 fn store_dropped_columns(
     table: Oid,
     link: &FormerLink,
-    mut columns: Vec<(i16, ValueColumn)>,
+    mut columns: Vec<(i16, DroppedColumn)>,
     at: TimestampWithTimeZone,
 ) {
     columns.retain(|(number, _)| lookup::column_name(table, *number).is_none());
@@ -159,13 +159,20 @@ fn store_dropped_columns(
     }
 }
 
-fn personal_columns_of(link: &Link) -> Vec<(i16, ValueColumn)> {
-    let mut columns = ValueColumn::all(&link.table);
-    columns
-        .retain(|column| personal_columns::has_staying_rows(link) && column.is_personal_for(link));
-    let with_number =
-        |column: ValueColumn| Some((lookup::column_number(link.table.oid, &column.name)?, column));
-    columns.into_iter().filter_map(with_number).collect()
+fn personal_columns_of(link: &Link) -> Vec<(i16, DroppedColumn)> {
+    if !personal_columns::has_staying_rows(link) {
+        return Vec::new();
+    }
+
+    let mut found = Vec::new();
+    for column in ValueColumn::all(&link.table) {
+        if column.is_personal_for(link)
+            && let Some(number) = lookup::column_number(link.table.oid, &column.name)
+        {
+            found.push((number, column.into()));
+        }
+    }
+    found
 }
 
 /// Adds the new names of renamed tables to `former_link`. Each pair is a table before and after.

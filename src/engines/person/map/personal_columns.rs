@@ -8,7 +8,7 @@
 use super::case::ErasureScope;
 use super::column_names::{
     is_creator, is_named_like_a_key, is_named_like_a_name, is_named_like_an_id, is_named_like_copy,
-    is_named_personal, is_named_personal_number, is_type_of,
+    is_named_like_own_value, is_named_personal, is_named_personal_number, is_type_of,
 };
 use super::foreign_keys::ForeignKeys;
 use super::link::Link;
@@ -27,7 +27,7 @@ use serde::{Deserialize, Serialize};
 const BOOKKEEPING_TYPES: &[u8] = b"BDENRT";
 
 /// A column whose logged values an erasure compares with each other, and with the live row.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone)]
 pub struct ValueColumn {
     pub name: String,
     /// The column becomes personal in a row in which the person's removal overwrites it.
@@ -36,20 +36,55 @@ pub struct ValueColumn {
     looks_personal: bool,
     answer: ColumnAnswer,
     /// The columns that reference the person whose value this column seems to copy, judging by the
-    /// names. For `editor_email`, this has `editor_id`.
+    /// names. For `editor_email`, this has `editor_id`. A foreign key to `users.email` has itself.
     copied_for: Vec<String>,
     /// The column is in a table of `shared` rows, and is named like `author_name` beside `user_id`.
     /// It may as well name a book's author, so it is not personal, and `doctor()` asks about it.
-    #[serde(skip)]
     pub may_copy_name: bool,
 }
 
-#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Copy, PartialEq)]
 enum ColumnAnswer {
     Missing,
     Personal,
     No,
+}
+
+/// What `community_state.former_link` stores of a personal column that a migration has dropped.
+/// The names of the fields are a stored format.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct DroppedColumn {
+    name: String,
+    /// The owner had answered `personal`. Otherwise, the column was personal by its type or name.
+    is_declared: bool,
+    copied_for: Vec<String>,
+}
+
+impl From<ValueColumn> for DroppedColumn {
+    fn from(column: ValueColumn) -> DroppedColumn {
+        DroppedColumn {
+            name: column.name,
+            is_declared: column.answer == ColumnAnswer::Personal,
+            copied_for: column.copied_for,
+        }
+    }
+}
+
+impl From<DroppedColumn> for ValueColumn {
+    fn from(column: DroppedColumn) -> ValueColumn {
+        ValueColumn {
+            name: column.name,
+            is_content: true,
+            looks_personal: !column.is_declared,
+            answer: if column.is_declared {
+                ColumnAnswer::Personal
+            } else {
+                ColumnAnswer::Missing
+            },
+            copied_for: column.copied_for,
+            may_copy_name: false,
+        }
+    }
 }
 
 impl ValueColumn {
@@ -61,6 +96,7 @@ impl ValueColumn {
         let foreign_keys = ForeignKeys::of_table(table.oid);
         let keys = key_columns(table, &foreign_keys, &declared);
         let keys_to_people = keys_to_people(&foreign_keys, &declared);
+        let personal_keys = keys_to_personal_values(table, &foreign_keys);
         let has_shared_rows = declared.iter().any(|entry| entry.is_shared());
 
         let mut found = Vec::new();
@@ -87,11 +123,15 @@ impl ValueColumn {
             let mut conditions = declared.iter().filter_map(|entry| entry.condition.as_ref());
             if is_content
                 || looks_personal
+                || personal_keys.contains(&name)
                 || answer == ColumnAnswer::Personal
                 || conditions.any(|condition| has_word(condition, &name))
             {
                 let mut copied_for = keys_to_people.clone();
                 copied_for.retain(|key| is_content && is_named_like_copy(&name, key));
+                if personal_keys.contains(&name) {
+                    copied_for.push(name.clone());
+                }
                 let is_unexplained = is_content && !looks_personal && copied_for.is_empty();
                 found.push(ValueColumn {
                     may_copy_name: has_shared_rows && is_unexplained && is_named_like_a_name(&name),
@@ -118,9 +158,10 @@ impl ValueColumn {
         }
     }
 
-    /// Checks whether the column is personal without an answer, at least for some link.
+    /// Checks whether the column is personal without an answer, at least for some link. This is
+    /// false for a key, because the answer `no` means that its rows are not the person's.
     pub fn is_guessed(&self) -> bool {
-        self.looks_personal || !self.copied_for.is_empty()
+        self.looks_personal || self.copied_for.iter().any(|key| *key != self.name)
     }
 
     /// Checks whether the column copies a value of another person than the one in `link`.
@@ -155,6 +196,23 @@ fn keys_to_people(foreign_keys: &ForeignKeys, declared: &[&Entry]) -> Vec<String
     }
     let ids = declared.iter().filter(|entry| entry.holds == Holds::Person);
     keys.extend(ids.map(|entry| entry.key()));
+    keys
+}
+
+/// Returns the foreign keys to a person's name, email address or phone number, such as
+/// `comments.user_email` to `users.email`. A primary key on either side is an id, which stays.
+fn keys_to_personal_values(table: &Table, foreign_keys: &ForeignKeys) -> Vec<String> {
+    let mut keys = Vec::new();
+    for key in foreign_keys.iter() {
+        if is_named_like_own_value(&key.parent.name)
+            && store::has::<People>(key.parent.table)
+            && let Some(people) = Table::of(key.parent.table)
+            && !people.primary_key().contains(&key.parent.name)
+            && !table.primary_key().contains(&key.child.name)
+        {
+            keys.push(key.child.name.clone());
+        }
+    }
     keys
 }
 
