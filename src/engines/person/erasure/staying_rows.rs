@@ -13,6 +13,7 @@ use super::discovery::{self, Discovery, Reason};
 use super::fingerprints::{EntryFingerprints, Fingerprint, TransactionStamp};
 use super::logged_rows::{self, LoggedRows};
 use super::row_history::{self, HistoryVersion, RowHistory, RowStatus};
+use crate::attachment::names::parse_expression;
 use crate::engines::audit::log_copies::live;
 use crate::engines::audit::log_copies::logged_table::NOW;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
@@ -22,7 +23,7 @@ use crate::engines::person::map::personal_columns::{finds_own_rows, has_staying_
 use crate::engines::person::map::search::{
     self, LinkValue, Person, Referenced, ValuesByLink, Visit,
 };
-use crate::pg::trees::expression::has_word;
+use crate::pg::catalog::lookup;
 use std::cell::OnceCell;
 use std::collections::{BTreeSet, HashMap};
 use std::ops::RangeInclusive;
@@ -55,6 +56,16 @@ struct OwnTime {
     since: Option<i64>,
     /// The link's last value that led to the person.
     value: Option<LinkValue>,
+}
+
+/// A link such as `user_id`, which a migration has copied to a new column `author_id` and then
+/// dropped. It shows whose the row was before the copying.
+struct ReplacedLink {
+    link_index: usize,
+    /// The positions of its columns among those whose values the histories keep.
+    indexes: Vec<usize>,
+    /// The index of the copying UPDATE among the row's versions.
+    backfill: usize,
 }
 
 /// A staying row that has entries from the person's time.
@@ -117,12 +128,14 @@ impl StayingRows<'_> {
         let erased_whole = &discovery.found[visit.link_index].to_erase;
         let mut candidates = Vec::new();
         let always_personal = OnceCell::new();
+        let condition = OnceCell::new();
         for key in keys {
             for (history_index, history) in rows.histories(&key).iter().enumerate() {
                 let is_live_match = history.status == RowStatus::Live && live.contains(&key);
+                let condition = condition.get_or_init(|| LinkCondition::of(link, rows));
                 if history.status == RowStatus::Unpaired
                     || erased_whole.contains(&(key.clone(), history_index))
-                    || !meets_condition(link, rows, history, is_live_match)
+                    || (condition.as_ref()).is_some_and(|one| !one.is_met(history, is_live_match))
                 {
                     continue;
                 }
@@ -267,12 +280,17 @@ impl StayingRows<'_> {
         let history = &histories[history_index];
         let indexes = rows.column_indexes(&self.discovery.links[link_index].columns());
         let stored_since = self.discovery.surviving[link_index].get(key).copied();
+        let replaced = self.replaced_link(rows, history, &indexes);
 
         let mut time = OwnTime::default();
         let mut handover = None;
         for (index, version) in history.versions.iter().enumerate() {
             let transaction = version.fingerprints.as_ref().map(|own| own.transaction);
-            let [old, new] = version.values(&indexes);
+            let (link_index, indexes) = match &replaced {
+                Some(former) if index < former.backfill => (former.link_index, &former.indexes),
+                _ => (link_index, &indexes),
+            };
+            let [old, new] = version.values(indexes);
             let is_own = |value: &LinkValue| self.leads_to_person(link_index, value, version);
 
             // An erased entry no longer shows `user_id`, so it may have given the row to somebody
@@ -324,6 +342,35 @@ impl StayingRows<'_> {
             *first = i64::MIN..=*first.end();
         }
         time
+    }
+
+    /// Returns the removed link from which the columns `indexes` got their first value in this row.
+    fn replaced_link(
+        &self,
+        rows: &LoggedRows,
+        history: &RowHistory,
+        indexes: &[usize],
+    ) -> Option<ReplacedLink> {
+        let mut versions = history.versions.iter();
+        let backfill = versions.position(|version| version.values(indexes) != [None, None])?;
+        let version = &history.versions[backfill];
+
+        for (link_index, link) in self.discovery.links.iter().enumerate() {
+            if link.ended.is_some()
+                && link.table.name == rows.table.name
+                && rows.applies(link, version.moment)
+            {
+                let former_indexes = rows.column_indexes(&link.columns());
+                if version.values(&former_indexes)[1] == version.values(indexes)[1] {
+                    return Some(ReplacedLink {
+                        link_index,
+                        indexes: former_indexes,
+                        backfill,
+                    });
+                }
+            }
+        }
+        None
     }
 
     /// Checks whether a link's value led to the person when `version` was written.
@@ -390,37 +437,46 @@ impl StayingRows<'_> {
     }
 }
 
-/// Checks the condition of a polymorphic link, such as `owner_type = 'User'`. It can be evaluated
-/// only for the row's last values, so a row whose type has changed does not count: its former
-/// `owner_id` may be that of a team.
-fn meets_condition(
-    link: &Link,
-    rows: &LoggedRows,
-    history: &RowHistory,
-    is_live_match: bool,
-) -> bool {
-    let Some(condition) = &link.entry.condition else {
-        return true;
-    };
+/// The condition of a polymorphic link, such as `owner_type = 'User'`.
+struct LinkCondition<'a> {
+    link: &'a Link,
+    sql: &'a str,
+    /// The indexes of the columns that it reads, among the table's compared columns.
+    columns: Vec<usize>,
+}
 
-    for (index, column) in rows.compared().columns.iter().enumerate() {
-        if has_word(condition, &column.name) {
+impl<'a> LinkCondition<'a> {
+    fn of(link: &'a Link, rows: &LoggedRows) -> Option<LinkCondition<'a>> {
+        let sql = link.entry.condition.as_ref()?;
+        let parsed = parse_expression(&link.table, || sql.clone());
+        let numbers = parsed.map_or(Vec::new(), |expression| expression.columns);
+        let names = lookup::column_names(link.table.oid, &numbers);
+
+        let compared = rows.compared().columns.iter().enumerate();
+        let read = compared.filter(|(_, column)| names.contains(&column.name));
+        let columns = read.map(|(index, _)| index).collect();
+        Some(LinkCondition { link, sql, columns })
+    }
+
+    /// The condition can be evaluated only for the row's last values, so a row whose type has
+    /// changed does not count: its former `owner_id` may be that of a team.
+    fn is_met(&self, history: &RowHistory, is_live_match: bool) -> bool {
+        for index in &self.columns {
             let entries = history
                 .versions
                 .iter()
                 .filter_map(|one| one.fingerprints.as_ref());
             let mut values = entries
-                .flat_map(|entry| entry.values[index])
+                .flat_map(|entry| entry.values[*index])
                 .filter(|one| one.is_value());
-            if values
-                .next()
-                .is_some_and(|first| values.any(|other| other != first))
+            if let Some(first) = values.next()
+                && values.any(|other| other != first)
             {
                 return false;
             }
         }
+        is_live_match || discovery::meets(self.link, history, self.sql)
     }
-    is_live_match || discovery::meets(link, history, condition)
 }
 
 /// Chooses the entries that have a personal value which the live row lacks. A deleted row lacks all.
