@@ -316,11 +316,25 @@ impl<'a> Attribution<'a> {
         if !is_logged && period.end != NOW {
             return None;
         }
-        self.state_at(
-            rows,
-            &rows.histories(&period.key)[period.history_index],
-            moment,
-        )
+        // The row with this slug can be anybody's, such as a team without an owner that took the
+        // slug after the person's team had given it up.
+        let history = &rows.histories(&period.key)[period.history_index];
+        if self.never_led_to_person(rows, history) {
+            return Some(ParentState::Known(RowOwner::Other));
+        }
+        self.state_at(rows, history, moment)
+    }
+
+    /// Checks whether the row's entries show the values of all its links, and none of these values
+    /// leads to the person.
+    fn never_led_to_person(&self, rows: &LoggedRows, history: &RowHistory) -> bool {
+        let is_foreign = |(link_index, link): (usize, &Link)| {
+            let indexes = rows.column_indexes(&link.columns());
+            let mut values = history.values(&indexes);
+            history.versions.iter().all(|one| one.knows(&indexes))
+                && !values.any(|(value, _)| self.is_found(link_index, &value))
+        };
+        history.versions[0].keeps_values() && self.links_of(rows).all(is_foreign)
     }
 
     fn state_at(
