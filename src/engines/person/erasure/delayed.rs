@@ -119,14 +119,26 @@ fn by_time<'a>(
     groups
 }
 
-/// Groups the waiting erasures among `pending` as their deadline would, if it passed now.
+/// Groups the waiting erasures among `pending` as their deadline would, if it passed now. Includes
+/// the deleted people who have no deadline, because only a legal hold has deferred their erasure.
 pub(super) fn as_if_due<'a>(
     key: &ColumnRef,
     pending: &'a [PendingErasure],
 ) -> BTreeMap<i64, Vec<&'a PendingErasure>> {
     let ids = pending.iter().map(|erasure| erasure.id.clone()).collect();
     let waits = waiting::of_table(key.table, Some(ids));
-    by_time(key.table, pending, &extents(key, &waits, &HashSet::new()))
+    let mut extents = extents(key, &waits, &HashSet::new());
+
+    let deferred = pending.iter().filter(|erasure| {
+        erasure.people == key.table && erasure.is_deferred() && !extents.contains_key(&erasure.id)
+    });
+    let deferred: Vec<_> = deferred.map(|erasure| erasure.id.clone()).collect();
+    if !deferred.is_empty() {
+        let present = search::existing_ids(key, deferred.clone());
+        let deleted = deferred.into_iter().filter(|id| !present.contains(id));
+        extents.extend(deleted.map(|id| (id, Extent::DeletedPerson)));
+    }
+    by_time(key.table, pending, &extents)
 }
 
 /// Prepares the job for one group of [`by_time`], and returns it with the arguments of its search.
@@ -156,7 +168,13 @@ pub(super) fn job_until<'a>(
 /// Erases the waiting people from a log that is about to be dropped, because no undo can use it
 /// afterwards. A person's erasure goes on waiting for the other logs that it covers.
 pub fn carry_out_in(log: Oid) {
-    let mut tables: Vec<_> = waiting::all().into_iter().map(|one| one.people).collect();
+    let waiting: Vec<_> = waiting::all().into_iter().map(|one| one.people).collect();
+    let deferred = pending::read(None)
+        .into_iter()
+        .filter(|one| one.is_deferred());
+    let mut tables: Vec<_> = deferred.map(|erasure| erasure.people).collect();
+    tables.extend(&waiting);
+    tables.sort_by_key(|table| table.to_u32());
     tables.dedup();
 
     for key in tables.into_iter().filter_map(defaults::key_of) {
@@ -168,9 +186,12 @@ pub fn carry_out_in(log: Oid) {
             continue;
         };
         if logged.is_on_hold() {
-            let table = Table::existing(people).name.to_string();
-            errors::waiting_under_hold(&table, &logged.log().name.to_string())
-                .report(PgLogLevel::WARNING);
+            // The caller warns of the erasures that only the hold has deferred.
+            if waiting.contains(&people) {
+                let table = Table::existing(people).name.to_string();
+                errors::waiting_under_hold(&table, &logged.log().name.to_string())
+                    .report(PgLogLevel::WARNING);
+            }
             continue;
         }
 
@@ -191,7 +212,7 @@ pub fn carry_out_in(log: Oid) {
 /// Tells the caller of `undeclare_people` that the table's waiting erasures will not run.
 pub fn warn_of_discarded(people: Oid) {
     let mut waiting = pending::read(None);
-    waiting.retain(|erasure| erasure.people == people && !erasure.since.is_finite());
+    waiting.retain(|erasure| erasure.people == people && erasure.is_deferred());
     if !waiting.is_empty() && defaults::key_of(people).is_some() {
         let table = Table::existing(people).name.to_string();
         errors::waiting_discarded(&table, waiting.len()).report(PgLogLevel::WARNING);

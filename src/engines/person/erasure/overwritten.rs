@@ -2,7 +2,8 @@
 //! then blanks `users.name`. That UPDATE writes the name to the audit log again.
 //!
 //! Such entries are never erased automatically, because the person may have reactivated the
-//! account. The check covers the 30 days for which the erasure is pending.
+//! account. The check covers the 30 days for which the erasure is pending, and a person who meets
+//! the option `deleted_if` for as long as she does.
 
 use super::pending;
 use crate::attachment::finding::Finding;

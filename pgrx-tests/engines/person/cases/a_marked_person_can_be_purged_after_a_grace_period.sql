@@ -1,0 +1,17 @@
+-- modules: none
+-- An application marks Ada, deletes her diary a month later, and anonymizes her row only after three months.
+\ir ../removal.sql
+SELECT set_option('users', 'deleted_if', 'deleted_at IS NOT NULL');
+UPDATE users SET deleted_at = now() WHERE id = 1;
+SELECT test.let_days_pass(7);
+SELECT test.let_days_pass(25);
+DELETE FROM diaries WHERE user_id = 1;
+SELECT test.let_days_pass(2);
+SELECT test.equal(test.logged('name'), 'bob, ghost'), test.holds(test.logged('body') !~ 'ada', 'the diary is erased');
+
+SELECT test.let_days_pass(60);
+SELECT test.equal(test.finding('erasure_overwritten'), NULL);
+UPDATE users SET name = NULL WHERE id = 1;
+SELECT test.holds(test.finding('erasure_overwritten') IS NOT NULL, 'the late overwrite is reported');
+SELECT substring(hint FROM 'repeat the erasure: ([^;]*)') FROM status() WHERE check_name = 'erasure_overwritten' \gexec
+SELECT test.equal(test.logged('name'), 'bob, ghost'), test.equal(test.finding('erasure_overwritten'), NULL);
