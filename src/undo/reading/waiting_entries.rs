@@ -73,7 +73,7 @@ pub struct WaitingEntries {
     pub known: KnownWaits,
     log: Oid,
     ids: RefCell<HashSet<String>>,
-    /// The waiting people whose own row the undone transactions have changed or deleted. Their
+    /// The waiting people whose own row the undone transactions have marked or deleted. Their
     /// entries are used until an attempt shows that the undo does not restore them.
     returning: RefCell<Vec<WaitingPerson>>,
     /// The DELETE entries of those rows. They always stay usable, so that the result reports why
@@ -98,7 +98,7 @@ impl WaitingEntries {
             .iter()
             .map(|one| ((one.people, &one.id), one))
             .collect();
-        let mut changed = HashSet::new();
+        let mut removed = HashSet::new();
         let mut deletions = HashSet::new();
         for entry in entry_ids
             .iter()
@@ -109,8 +109,11 @@ impl WaitingEntries {
                 && let Some(index) = table_index_of_entry(&tables, &entry.origin)
                 && let Some(person) = by_key.get(&(tables[index].oid, key))
                 && entry.moment <= Some(person.deleted_at)
+                // Undoing any other UPDATE of her row, as in a bulk edit, cannot restore her.
+                && (entry.operation == Operation::Delete
+                    || preview::may_have_removed(&entry.origin, person))
             {
-                changed.insert((person.people, person.id.clone()));
+                removed.insert((person.people, person.id.clone()));
                 if entry.operation == Operation::Delete {
                     deletions.insert(entry.id);
                 }
@@ -118,7 +121,7 @@ impl WaitingEntries {
         }
 
         let returning =
-            people.extract_if(.., |one| changed.contains(&(one.people, one.id.clone())));
+            people.extract_if(.., |one| removed.contains(&(one.people, one.id.clone())));
         let found = WaitingEntries {
             known,
             log: layout.log.table,

@@ -24,7 +24,7 @@ pub mod search;
 pub mod stopped;
 
 pub use super::log::removal::{postponed, waiting};
-pub use super::reading::entry::LogEntry;
+pub use super::reading::entry::{EntryOrigin, LogEntry};
 pub use super::reading::layout::{NEW, OLD};
 pub use super::source::Source;
 pub use super::spec::key_columns;

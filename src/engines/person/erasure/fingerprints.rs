@@ -5,8 +5,8 @@
 //! two values have the same fingerprint by chance, an entry is retained, and nothing is lost.
 
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::LogEntry;
 use crate::engines::audit::log_copies::logged_table::{LoggedTable, NOW};
+use crate::engines::audit::log_copies::{EntryOrigin, LogEntry};
 use crate::engines::person::map::former;
 use crate::engines::person::map::personal_columns::ValueColumn;
 use crate::pg::transaction;
@@ -59,12 +59,17 @@ impl TransactionStamp {
         }
     }
 
-    fn of(entry: &LogEntry) -> TransactionStamp {
-        let id = entry.origin.transaction.as_ref();
+    pub fn of(origin: &EntryOrigin) -> TransactionStamp {
+        let id = origin.transaction.as_ref();
         TransactionStamp {
             id: id.and_then(|id| id.parse::<u64>().ok()).map(|id| id as u32),
-            start: entry.origin.start,
+            start: origin.start,
         }
+    }
+
+    /// Returns true unless both have an id, and these differ.
+    pub fn may_be_same(self, other: TransactionStamp) -> bool {
+        (self.id.zip(other.id)).is_none_or(|(one, other)| one == other)
     }
 
     /// Returns false if the two have neither an id nor a start time to compare.
@@ -147,7 +152,7 @@ impl ComparedColumns {
             })
         });
         EntryFingerprints {
-            transaction: TransactionStamp::of(entry),
+            transaction: TransactionStamp::of(&entry.origin),
             values: values.collect(),
         }
     }

@@ -1,8 +1,10 @@
 //! Finds the audit log entries that waiting erasures will erase, without erasing them. An undo must
 //! not use these entries, or it would write a deleted person's values back into the tables.
 
+use super::fingerprints::TransactionStamp;
 use super::request::with_search_settings;
 use super::{delayed, deletion, pending};
+use crate::engines::audit::log_copies::EntryOrigin;
 use crate::engines::audit::log_copies::waiting::WaitingPerson;
 use crate::engines::person::map::defaults;
 use pgrx::pg_sys::Oid;
@@ -25,6 +27,14 @@ pub fn entries_of(people: &[WaitingPerson], log: Oid) -> HashSet<String> {
 /// row has that value again, so [`entries_of`] would omit the entry that it came from.
 pub fn examined_entries_of(people: &[WaitingPerson], log: Oid) -> HashSet<String> {
     search(people, log, Wanted::Examined)
+}
+
+/// Checks whether the transaction of an entry may be the one that marked or deleted the person.
+pub fn may_have_removed(origin: &EntryOrigin, person: &WaitingPerson) -> bool {
+    let own = TransactionStamp::of(origin);
+    let stored = pending::read(Some((person.people, &person.id)));
+    let mut removals = stored.iter().flat_map(|erasure| &erasure.transactions);
+    removals.any(|removal| removal.may_be_same(own))
 }
 
 fn search(people: &[WaitingPerson], log: Oid, wanted: Wanted) -> HashSet<String> {
