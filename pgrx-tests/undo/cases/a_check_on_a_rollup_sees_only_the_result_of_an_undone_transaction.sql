@@ -37,6 +37,14 @@ CALL undo_in_each_way(:'exchange', :'more_seats', :'fewer_seats', 'DELETE FROM e
                       'DELETE FROM holds; INSERT INTO tickets VALUES (3, 1)', 'DELETE FROM tickets WHERE id = 2; INSERT INTO holds VALUES (2, 1)',
                       'DELETE FROM tickets WHERE id = 2; UPDATE tickets SET quantity = 2');
 
+-- The last change of this transaction is harmless, so it does not show which rollup must be applied first.
+ALTER TABLE holds ADD position int;
+DELETE FROM tickets WHERE id = 2;
+INSERT INTO holds VALUES (2, 1, 2);
+CALL undo_in_each_way('DELETE FROM holds WHERE id = 1; INSERT INTO tickets VALUES (3, 1); UPDATE holds SET position = 1');
+DELETE FROM holds WHERE id = 2;
+INSERT INTO tickets VALUES (2, 1);
+
 -- The added seats stay if they were sold since.
 CALL mistake('job', :'more_seats');
 CALL later('31', 'INSERT INTO tickets VALUES (4, 1)');

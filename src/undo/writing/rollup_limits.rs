@@ -11,19 +11,67 @@ use crate::attachment::store::Attachment;
 use crate::engines::audit::Operation;
 use crate::engines::rollup::write::levels;
 use crate::pg::transaction::open_statements;
+use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use crate::undo::planning::stay::Stay;
 use crate::undo::planning::target::{UndoTarget, WritePurpose, with_generating_columns};
 use crate::undo::planning::write::{UndoWrite, by_table};
+use crate::undo::reading::packed_row::PackedRow;
 use crate::undo::revert::checks::CheckConstraint;
+use pgrx::PgSqlErrorCode::ERRCODE_CHECK_VIOLATION;
 use pgrx::pg_sys::Oid;
 use std::cmp::Reverse;
-use std::collections::HashMap;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::rc::Rc;
 
 /// A CHECK constraint of the table `parent` that reads a rollup.
 pub struct RollupLimit {
     parent: Oid,
     check: CheckConstraint,
+}
+
+impl RollupLimit {
+    /// Returns the columns of the CHECK that an INSERT may omit, and an UPDATE can set later.
+    fn columns_with_default(&self, target: &UndoTarget) -> Vec<String> {
+        let mut names = self.check.columns.clone();
+        names.retain(|name| {
+            let column = target.columns.get(name);
+            column.is_some_and(|one| !one.is_required && !one.is_computed())
+                && !target.key.is_empty()
+                && !target.key.contains(name)
+        });
+        names
+    }
+
+    /// Returns the index of each INSERT among one table's `writes` that violates the CHECK while
+    /// its rollups are 0.
+    fn violating_inserts(&self, target: &UndoTarget, writes: &[UndoWrite]) -> Vec<usize> {
+        let mut indexes = Vec::new();
+        let mut childless = Vec::new();
+        for (index, write) in writes.iter().enumerate() {
+            if write.operation != Operation::Insert {
+                continue;
+            }
+            let mut row = write.wanted.project(&self.check.columns);
+            for name in &self.check.columns {
+                if target
+                    .columns
+                    .get(name)
+                    .is_some_and(|one| one.is_rollup_column)
+                {
+                    row.set(name, "0");
+                }
+            }
+            indexes.push(index);
+            childless.push(UndoWrite::new(
+                write.table,
+                target,
+                PackedRow::default(),
+                row,
+            ));
+        }
+        let violations = self.check.violations(target, &childless).into_iter();
+        violations.map(|(place, _)| indexes[place]).collect()
+    }
 }
 
 /// The limits that the writes of each table can affect, which are read once for a call.
@@ -51,7 +99,7 @@ impl RollupLimits {
         for target in written {
             let limits = self.0.get(&target.table.oid);
             if let Some(limits) = limits.filter(|limits| !limits.is_empty()) {
-                affected.children.extend(&target.relatives);
+                affected.children.push(target.relatives.clone());
                 affected.limits.extend(limits.iter().cloned());
             }
         }
@@ -90,8 +138,9 @@ fn limits_above(children: &[Oid], attachments: &[Attachment]) -> Vec<Rc<RollupLi
 /// The limits that the writes of one transaction can affect.
 #[derive(Default)]
 pub struct AffectedLimits {
-    /// The written tables below the limits, in the order in which their rollups are applied.
-    children: Vec<Oid>,
+    /// The written tables below the limits, each with its partitions, in the order in which their
+    /// rollups are applied.
+    children: Vec<Vec<Oid>>,
     limits: Vec<Rc<RollupLimit>>,
 }
 
@@ -125,17 +174,60 @@ impl AffectedLimits {
         found
     }
 
-    /// Runs `write`, and then applies the limited rollups, including those with `at_commit`.
-    pub fn apply_rollups_after<T>(&self, write: impl FnOnce() -> T) -> T {
-        if self.children.is_empty() {
-            return write();
+    /// Returns the columns that an INSERT among the `writes` must omit, by the INSERT's index.
+    ///
+    /// A deleted invoice is inserted before its lines, so its rollup `total` is still 0, and the
+    /// logged `paid` would violate `paid <= total`. That column is set after the rollups instead.
+    pub fn late_columns(
+        &self,
+        targets: &[UndoTarget],
+        writes: &[UndoWrite],
+    ) -> BTreeMap<usize, BTreeSet<String>> {
+        let mut found = BTreeMap::<usize, BTreeSet<String>>::new();
+        let mut first = 0;
+        for (table, own) in by_table(writes) {
+            let target = &targets[table];
+            let limits = self.limits.iter();
+            for limit in limits.filter(|one| target.relatives.contains(&one.parent)) {
+                let late = limit.columns_with_default(target);
+                for index in limit.violating_inserts(target, own) {
+                    let columns = found.entry(first + index).or_default();
+                    columns.extend(late.iter().cloned());
+                }
+            }
+            first += own.len();
         }
-        let result = open_statements::as_one_statement(levels::ENGINE, &self.children, write);
-        for child in &self.children {
-            levels::flush(*child);
-        }
-        // A cascade or a trigger may have left the changes of other tables in the buffer.
-        levels::apply_due();
-        result
+        found.retain(|_, columns| !columns.is_empty());
+        found
     }
+
+    /// Runs `write`, and then applies the limited rollups, including those with `at_commit`.
+    pub fn apply_rollups_after<T>(&self, write: impl Fn() -> T) -> T {
+        let mut children = self.children.concat();
+        match self.children.len() {
+            0 => return write(),
+            1 => return write_and_apply(&children, &write),
+            _ => (),
+        }
+
+        // The order is a guess. It is wrong if the transaction's last change was harmless, such as
+        // renumbering the remaining reservations. So try the opposite order before giving up.
+        attempt(|| write_and_apply(&children, &write)).unwrap_or_else(|failure| {
+            if sql_error_code(&failure) != ERRCODE_CHECK_VIOLATION {
+                failure.rethrow();
+            }
+            children.reverse();
+            write_and_apply(&children, &write)
+        })
+    }
+}
+
+fn write_and_apply<T>(children: &[Oid], write: impl FnOnce() -> T) -> T {
+    let result = open_statements::as_one_statement(levels::ENGINE, children, write);
+    for child in children {
+        levels::flush(*child);
+    }
+    // A cascade or a trigger may have left the changes of other tables in the buffer.
+    levels::apply_due();
+    result
 }

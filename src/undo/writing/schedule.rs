@@ -9,7 +9,7 @@
 //! number, one is first *parked* at a temporary value. If rows of `teams` and `users` reference
 //! each other, their commands are merged into one statement.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 
 /// The reason for which one write must not come after another.
 #[derive(Clone, Copy, PartialEq)]
@@ -68,6 +68,24 @@ pub fn steps<'a>(
             .or_else(|| graph.park(&can_park))
             .or_else(|| graph.merge_cycles())
     })
+}
+
+/// Returns the writes in `first`, and all that must not run before them.
+pub fn with_dependents(mut first: Vec<usize>, edges: &[Edge]) -> HashSet<usize> {
+    let mut found = HashSet::new();
+    if first.is_empty() {
+        return found;
+    }
+
+    let mut dependents = BTreeMap::<usize, Vec<usize>>::new();
+    for edge in edges {
+        dependents.entry(edge.first).or_default().push(edge.then);
+    }
+    while let Some(write) = first.pop() {
+        found.insert(write);
+        first.extend(dependents.remove(&write).unwrap_or_default());
+    }
+    found
 }
 
 impl<'a> Graph<'a> {

@@ -15,7 +15,7 @@ use crate::undo::planning::target::UndoTarget;
 use crate::undo::planning::write::UndoWrite;
 use crate::undo::reading::packed_row::PackedRow;
 use pgrx::prelude::*;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::rc::Rc;
 
 pub struct UndoCommand<'a> {
@@ -101,6 +101,30 @@ pub fn apply(
         }
     }
     order
+}
+
+/// Sets the columns that some INSERTs have omitted. `omitted` has them by the index of the write.
+pub fn complete_inserts(
+    targets: &[UndoTarget],
+    writes: &[UndoWrite],
+    omitted: &BTreeMap<usize, BTreeSet<String>>,
+) {
+    let mut groups = BTreeMap::<_, Vec<_>>::new();
+    for (index, columns) in omitted {
+        let write = &writes[*index];
+        let key = targets[write.table].key_of(&write.wanted);
+        let rows = groups.entry((write.table, columns)).or_default();
+        rows.push((key, &write.wanted));
+    }
+
+    for ((table, columns), rows) in groups {
+        run(&[UndoCommand {
+            target: &targets[table],
+            operation: Operation::Update,
+            columns: columns.iter().cloned().collect(),
+            rows,
+        }]);
+    }
 }
 
 /// Returns a number for each write, which is equal for writes that can share a command. The numbers

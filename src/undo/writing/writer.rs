@@ -6,7 +6,7 @@
 
 use super::constraints::{self, TargetForeignKey, UniqueIndex};
 use super::rollup_limits::RollupLimits;
-use super::statements;
+use super::{schedule, statements};
 use crate::attachment::feature::{ConsentRule, DerivedData};
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::trigger;
@@ -254,6 +254,14 @@ impl UndoWriter {
             .map(|(table, own)| equal_rows(table, own))
             .collect();
 
+        let limits = self.limits.affected_by(targets, writes);
+        let late_columns = limits.late_columns(targets, writes);
+        for (index, late) in &late_columns {
+            let write = &mut writes[*index];
+            let early = write.columns.iter().filter(|name| !late.contains(*name));
+            write.columns = early.cloned().collect();
+        }
+
         let run = |is_due: &dyn Fn(usize) -> bool| {
             statements::apply(
                 targets,
@@ -264,10 +272,11 @@ impl UndoWriter {
                 is_due,
             )
         };
-        let limits = self.limits.affected_by(targets, writes);
-        let postponed = limits.violating_updates(targets, writes);
+        // If the UPDATE of an event has to wait for its rollup, so must the DELETE of its venue.
+        let violating = limits.violating_updates(targets, writes);
+        let postponed = schedule::with_dependents(violating.into_keys().collect(), &edges);
         let mut order = live_rows::explaining_missing_values(targets, writes, || {
-            limits.apply_rollups_after(|| run(&|index| !postponed.contains_key(&index)))
+            limits.apply_rollups_after(|| run(&|index| !postponed.contains(&index)))
         });
         if !postponed.is_empty() {
             if targets.iter().any(UndoTarget::is_reverted) {
@@ -280,8 +289,9 @@ impl UndoWriter {
             if !self.over_limit.is_empty() {
                 return order;
             }
-            order.extend(run(&|index| postponed.contains_key(&index)));
+            order.extend(limits.apply_rollups_after(|| run(&|index| postponed.contains(&index))));
         }
+        statements::complete_inserts(targets, writes, &late_columns);
 
         let mut conflicts = Conflicts::default();
         for ((table, own), before) in by_table(writes).zip(before) {
