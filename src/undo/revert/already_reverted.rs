@@ -13,8 +13,10 @@ use crate::undo::planning::write::{UndoWrite, by_table};
 use crate::undo::reading::later_entries::LaterEntries;
 use crate::undo::reading::packed_row::PackedRow;
 use crate::undo::transaction::{PlannedTable, Undo};
+use crate::undo::writing::bookkeeping;
 use crate::undo::writing::writer::UndoWriter;
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
+use std::slice;
 
 enum RowState {
     NotReverted,
@@ -116,6 +118,7 @@ impl RevertedRows {
 
         let keys = differing.iter().map(|(.., live)| target.key_text(live));
         let inserted = later.inserted_rows(&keys.collect());
+        let mut stamped = StampedColumns::default();
         for (index, original, live) in differing {
             let write = &writes[index];
             // A column that was added after the INSERT is in none of its values.
@@ -123,6 +126,7 @@ impl RevertedRows {
                 Some(values) => write.wanted.with(values),
                 None => live.clone(),
             };
+            let first_version = stamped.with_values_of(target, original, first_version);
             if differences(target, original, &first_version).is_empty() {
                 self.0.extend(overview.row_number(position, target, write));
                 states[index] = RowState::Reverted;
@@ -131,6 +135,29 @@ impl RevertedRows {
             }
         }
         states
+    }
+}
+
+/// Caches whether a trigger sets each timestamp or `version` column of one table, such as
+/// `changed_at`. That trigger has also overwritten the value that an earlier revert restored.
+#[derive(Default)]
+struct StampedColumns(HashMap<String, bool>);
+
+impl StampedColumns {
+    /// Returns `row` with the values of `original` in the columns that a trigger sets.
+    fn with_values_of(
+        &mut self,
+        target: &UndoTarget,
+        original: &PackedRow,
+        row: PackedRow,
+    ) -> PackedRow {
+        let mut names = differences(target, original, &row);
+        names.retain(|name| {
+            let probe = || bookkeeping::probe(target, &[original], slice::from_ref(name), name)[0];
+            target.columns[name].bookkeeping.is_some()
+                && *self.0.entry(name.clone()).or_insert_with(probe)
+        });
+        row.with(&original.project(&names))
     }
 }
 
