@@ -138,18 +138,27 @@ pub fn looks_like_copy(column: &str, source: &str) -> bool {
     !core(source).is_empty() && core(column) == core(source)
 }
 
-/// Splits a name in snake case or camel case into its words, in lower case.
+/// Splits a name in snake case or camel case into its words, in lower case and without digits.
 pub fn words(name: &str) -> Vec<String> {
+    split_words(name, char::is_alphabetic)
+}
+
+/// Like [`words`], but `s3_object` becomes `s3` and `object`.
+pub fn words_with_digits(name: &str) -> Vec<String> {
+    split_words(name, char::is_alphanumeric)
+}
+
+fn split_words(name: &str, is_in_word: fn(char) -> bool) -> Vec<String> {
     let mut spaced = String::new();
     let mut follows_lowercase = false;
     for letter in name.chars() {
         if letter.is_uppercase() && follows_lowercase {
             spaced.push(' ');
         }
-        follows_lowercase = letter.is_lowercase();
+        follows_lowercase = letter.is_lowercase() || letter.is_numeric();
         spaced.extend(letter.to_lowercase());
     }
-    let words = spaced.split(|letter: char| !letter.is_alphabetic());
+    let words = spaced.split(|letter: char| !is_in_word(letter));
     words
         .filter(|word| !word.is_empty())
         .map(str::to_owned)

@@ -4,13 +4,20 @@
 use std::collections::BTreeSet;
 
 /// English nouns whose plural no ending explains, as (singular, plural).
-const IRREGULAR: [(&str, &str); 6] = [
+const IRREGULAR: [(&str, &str); 13] = [
     ("person", "people"),
     ("child", "children"),
     ("man", "men"),
     ("medium", "media"),
     ("datum", "data"),
     ("quiz", "quizzes"),
+    ("index", "indices"),
+    ("vertex", "vertices"),
+    ("matrix", "matrices"),
+    ("criterion", "criteria"),
+    ("curriculum", "curricula"),
+    ("alumnus", "alumni"),
+    ("knife", "knives"),
 ];
 
 /// The endings of regular English nouns, as (singular, plural).

@@ -17,7 +17,7 @@ use crate::pg::catalog::{self, Column, columns, constraints};
 use crate::pg::claims;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Record};
-use crate::text::secret::words;
+use crate::text::secret::{words, words_with_digits};
 use crate::text::table_name::{spellings, spells_table};
 use crate::undo::planning::column::INTEGERS;
 use crate::undo::planning::target::ParentKey;
@@ -166,7 +166,10 @@ impl ReferenceFinder {
         let mut ids: Vec<_> = logged.iter().filter_map(IdColumn::of).collect();
         let is_content_type = |id: &mut IdColumn| match constrained_to(id.name) {
             Some(parent) => RelationName::of(parent).is_some_and(|it| it.relation == CONTENT_TYPES),
-            None => id.stem.ends_with(&["content", "type"].map(String::from)),
+            None => {
+                id.stem.ends_with(&["content", "type"].map(String::from))
+                    && catalog::find(&schema.name, CONTENT_TYPES).is_some()
+            }
         };
         let mut content_types: Vec<_> = ids.extract_if(.., is_content_type).collect();
         ids.retain(|id| {
@@ -183,7 +186,13 @@ impl ReferenceFinder {
             let type_words = [&id.stem[..], &["type".to_owned()]].concat();
             let model_name = logged.iter().find(|one| words(&one.name) == type_words);
 
-            let mut named = schema.table_in_name(&id.stem);
+            // The digit belongs to the table's name in `s3_object_id`, but not in `user2_id`.
+            let mut with_digits = words_with_digits(id.name);
+            with_digits.pop();
+            let mut named = schema.table_in_name(&with_digits);
+            if named.is_none() && with_digits != id.stem {
+                named = schema.table_in_name(&id.stem);
+            }
             if id.stem == ["parent"] && model_name.is_none() {
                 named = named.or_else(|| schema.parent(table.oid));
             }
