@@ -9,7 +9,6 @@ use super::{hidden, queue};
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE, fill_placeholder, with_settings};
 use crate::engines::benchmark::over_view::failure;
 use crate::engines::benchmark::person_id::{IdColumn, IdType, PersonId};
-use crate::error;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::quote_ident;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
@@ -40,7 +39,7 @@ const IDS_PER_STATEMENT: usize = 250_000;
 /// person without a block is treated as withdrawn, because a running refresh may be forming one.
 const CURRENT: &str = "
 SELECT source.subject::<id>, source.dimensions, block.label FROM <consenting> AS source CROSS JOIN LATERAL (
-    SELECT label FROM <people> AS person JOIN <blocks> USING (block) WHERE person.subject = source.subject OFFSET 0) AS block
+    SELECT label FROM <people> AS person JOIN <blocks> USING (block) WHERE person.subject = source.subject<collation> OFFSET 0) AS block
 WHERE source.subject = <wanted>";
 
 const HIDE: &str = "INSERT INTO <withdrawn> SELECT unnest($1), '{}'<seen>";
@@ -146,7 +145,14 @@ impl Checker {
         let mut relations = rewrite::relations_of_view(name.oid(SOURCE)?);
         relations.extend([withdrawn, queue]);
 
+        // Under another collation, as of a `text COLLATE "C"` id, the primary key of
+        // `<name>_people` could not serve the lookup.
+        let collation = match id_type {
+            IdType::Text => " COLLATE \"default\"",
+            IdType::Uuid | IdType::Integer => "",
+        };
         let current = fill_placeholder(CURRENT, "id", &id_type.name());
+        let current = fill_placeholder(&current, "collation", collation);
         let read = |wanted: &str| name.sql(&fill_placeholder(&current, "wanted", wanted));
         let hide = name.sql(&hidden::fill_seen(&name, HIDE));
         Some(Checker {
@@ -179,7 +185,11 @@ impl Checker {
                 continue;
             };
             let key_type = alike[0].id.id_type();
-            let lookup = self.lookup(link, key_type);
+            // If this transaction has dropped the link since, it has also replaced the view, and the
+            // create call that followed has read everybody.
+            let Some(lookup) = self.lookup(link, key_type) else {
+                continue;
+            };
             for part in alike.chunks(IDS_PER_STATEMENT) {
                 in_scratch_memory(|| {
                     let keys = key_type.array(Some(part.iter().map(|one| &one.id)));
@@ -221,17 +231,17 @@ impl Checker {
         }
     }
 
-    /// Returns the query for the people of the keys $1.
-    fn lookup(&self, link: LinkColumns, key_type: IdType) -> Rc<Statement> {
+    /// Returns the query for the people of the keys $1, or `None` if the link no longer exists.
+    fn lookup(&self, link: LinkColumns, key_type: IdType) -> Option<Rc<Statement>> {
         let cache_key = (link, key_type.oid().to_u32());
         if let Some(known) = self.lookups.borrow().get(&cache_key) {
-            return Rc::clone(known);
+            return Some(Rc::clone(known));
         }
 
         let oid = link.table.into();
         let names = lookup::column_names(oid, &[link.key, link.person]);
         let (Some(table), [key, person]) = (RelationName::of(oid), &names[..]) else {
-            error::raise(error::undefined_relation(link.table));
+            return None;
         };
         let sql = format!(
             "SELECT link.id::{} FROM unnest($1) AS changed (key) CROSS JOIN LATERAL (
@@ -242,7 +252,7 @@ impl Checker {
         );
         let statement = Rc::new(Statement::like(&sql, &[key_type.array(Some([]))]).unpinned());
         (self.lookups.borrow_mut()).insert(cache_key, Rc::clone(&statement));
-        statement
+        Some(statement)
     }
 
     /// Splits the sorted `people` into those whom their block still describes, and the others.

@@ -33,7 +33,7 @@ fn forget(first: SubTransactionId) {
 /// Adds the reasons why the view is no longer safe to publish.
 pub fn find_problems(name: &BenchmarkName, target: &PersonView, check: &mut ProblemCollector) {
     consent::check_view(check, &target.view);
-    let plan = match WatchPlan::of(target) {
+    let plan = match WatchPlan::without_index(target, check.without_index) {
         Ok(plan) => plan,
         Err(refusal) => return check.refuse(*refusal),
     };
@@ -63,13 +63,15 @@ pub fn follow_replaced_view(name: &BenchmarkName, replaced: Oid) {
         return;
     }
 
+    // CREATE OR REPLACE VIEW resets `security_invoker`, and the migration's next statement may set it
+    // again. A missing option hides no withdrawal, so it only fails the commit.
     let is_safe = objection(name, &target).is_none();
     name.owner_switch().run(|| {
         if !is_safe || !refresh(&name.view(), true) {
             query::execute(&name.sql(report::HIDE_EVERYBODY), &[]);
         }
     });
-    if !is_safe {
+    if !is_safe || consent::open_view(&target.view).is_some() {
         let outdated = (rollback::subtransaction(), name.required("withdrawn"));
         OUTDATED.with_borrow_mut(|all| all.push(outdated));
         transaction::before_commit(refuse_outdated);
@@ -80,21 +82,21 @@ fn refuse_outdated() {
     for (_, withdrawn) in OUTDATED.take() {
         if let Some(name) = BenchmarkName::of_table(withdrawn, "withdrawn")
             && let Some(target) = PersonView::of(&name)
-            && let Some(error) = objection(&name, &target)
         {
-            error::raise(error);
+            if let Some((error, _)) = consent::open_view(&target.view) {
+                error::raise(error);
+            }
+            if let Some(error) = objection(&name, &target) {
+                error::raise(error);
+            }
         }
     }
 }
 
-/// Returns the error of a create call for this view, or the one that asks for such a call because
-/// the view needs other triggers.
+/// Returns the error of a create call for this view's query and owners, or the one that asks for such
+/// a call because the view needs other triggers.
 fn objection(name: &BenchmarkName, target: &PersonView) -> Option<ErrorReport> {
-    let mut refusals = consent::other_owners(&target.view).into_iter();
-    if let Some(refusal) = refusals
-        .next()
-        .or_else(|| Some(consent::open_view(&target.view)?.0))
-    {
+    if let Some(refusal) = consent::other_owners(&target.view).into_iter().next() {
         return Some(refusal);
     }
     let needed = match WatchPlan::of(target) {

@@ -55,9 +55,17 @@ impl WatchPlan {
 
     /// Analyzes the view from the catalog, without a lock.
     pub fn of(target: &PersonView) -> Result<WatchPlan, Box<ErrorReport>> {
+        WatchPlan::without_index(target, None)
+    }
+
+    /// Analyzes the view as if `index` were dropped.
+    pub fn without_index(
+        target: &PersonView,
+        index: Option<Oid>,
+    ) -> Result<WatchPlan, Box<ErrorReport>> {
         let view = target.view.name.to_string();
         let query = reader::read(target.view.oid);
-        let ties = Ties::of(&query, target.subject);
+        let ties = Ties::of(&query, target.subject, index);
         let mut outputs = vec![(target.subject, Effect::Presence)];
         outputs.extend(target.consent.iter().map(|one| (*one, Effect::Consent)));
         outputs.extend(target.values.iter().map(|one| (*one, Effect::Value)));

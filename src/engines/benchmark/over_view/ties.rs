@@ -45,11 +45,12 @@ pub struct Ties<'a> {
 }
 
 impl<'a> Ties<'a> {
-    pub fn of(query: &'a ViewQuery, subject: i16) -> Ties<'a> {
+    pub fn of(query: &'a ViewQuery, subject: i16, without_index: Option<Oid>) -> Ties<'a> {
+        let keys_of = |relation| unique_keys(relation, without_index);
         let mut ties = Ties {
             query,
             columns: BTreeMap::new(),
-            unique_keys: query.relations.iter().map(unique_keys).collect(),
+            unique_keys: query.relations.iter().map(keys_of).collect(),
             optional: BTreeSet::new(),
             single: BTreeSet::new(),
             has_changed: false,
@@ -338,7 +339,7 @@ fn keeps_apart(select: &Select, id: RelationColumn) -> bool {
         && select.partitions.iter().all(has_id)
 }
 
-fn unique_keys(relation: &Relation) -> Vec<Vec<i16>> {
+fn unique_keys(relation: &Relation, without_index: Option<Oid>) -> Vec<Vec<i16>> {
     match relation {
         Relation::Table(oid) => {
             // A unique index does not cover the rows of inheriting tables.
@@ -348,7 +349,11 @@ fn unique_keys(relation: &Relation) -> Vec<Vec<i16>> {
             let numbers = |key: &BTreeSet<String>| {
                 (key.iter().map(|name| lookup::column_number(*oid, name))).collect()
             };
-            table.unique_keys(None).iter().filter_map(numbers).collect()
+            table
+                .unique_keys(without_index)
+                .iter()
+                .filter_map(numbers)
+                .collect()
         }
         Relation::Select(select) if select.limit == RowLimit::FirstRow => vec![Vec::new()],
         Relation::Select(select) => select.unique_outputs.iter().cloned().collect(),
