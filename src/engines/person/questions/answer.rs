@@ -5,8 +5,9 @@
 //! derived from a foreign key.
 
 use super::line::OfferKind;
-use super::wording::{holds_of_dismissal, type_condition};
+use super::wording::{describe_type_condition, holds_of_dismissal, type_condition};
 use super::{column_answer, open_questions};
+use crate::attachment::names::parse_expression;
 use crate::attachment::table::Table;
 use crate::engines::person::map::case::ErasureScope;
 use crate::engines::person::map::column_names::{only_acts, refers_plainly_to};
@@ -184,10 +185,17 @@ impl AnsweredTable {
         let mut link = Link::of_default(self.table.clone(), &column.name, holds, &self.keys);
         link.entry.answer = Some(answer);
 
+        let is_plain_id = link.action.is_none();
+        if is_plain_id {
+            let declared = defaults::declared();
+            defaults::assign_people(std::slice::from_mut(&mut link), &declared, &self.keys);
+        }
+
         // An earlier declaration may say what the schema does not show, such as the parent of a
         // column without a foreign key.
         if let Some(old) = map::declared(column.table, &column.name)
             && (old.parent.is_some() || old.condition.is_some() || old.holds == Holds::Address)
+            && !(is_plain_id && has_former_guess(&old, &link))
         {
             return Entry {
                 holds: old.holds,
@@ -197,10 +205,8 @@ impl AnsweredTable {
             };
         }
 
-        if link.action.is_none() {
+        if is_plain_id {
             self.refuse_key_to_other_table(column);
-            let declared = defaults::declared();
-            defaults::assign_people(std::slice::from_mut(&mut link), &declared, &self.keys);
             let relation = catalog::open(column.table);
             link.entry.condition = type_condition(&link, &link.people)
                 .map(|text| Expression::of_condition("condition", &text, &relation).sql);
@@ -302,4 +308,16 @@ fn unexported(column: &str, holds: Holds) -> Entry {
 /// Returns the declaration that a column leads to no person.
 fn dismissal(table: &Table, column: &str) -> Entry {
     unexported(column, holds_of_dismissal(table, column))
+}
+
+/// Checks whether `old` has the condition that `declare_rows` guessed up to release 0.11.0, such as
+/// `actor_type = 'User'`. A repeated call replaces it by one that accepts every spelling.
+fn has_former_guess(old: &Entry, link: &Link) -> bool {
+    if old.answer.is_none() || old.parent.is_some() {
+        return false;
+    }
+    describe_type_condition(link).is_some_and(|text| {
+        let guess = parse_expression(&link.table, || text.clone());
+        guess.is_ok_and(|guess| old.condition == Some(guess.sql))
+    })
 }

@@ -80,14 +80,16 @@ fn is_unmet(table: &Table, condition: &String) -> bool {
     }
 }
 
-/// Checks whether a new declaration repeats the condition about which `status()` warns.
+/// Checks whether a new declaration repeats the condition about which `status()` warns. An answer
+/// of `declare_rows` does not spell out the condition, so it only keeps an earlier acceptance.
 pub fn is_accepted_by_repeating(link: &Link) -> bool {
     let Some(condition) = &link.entry.condition else {
         return false;
     };
     map::declared(link.table.oid, &link.column.name).is_some_and(|old| {
         old.condition.as_ref() == Some(condition)
-            && (old.accepts_unmet_condition || is_unmet(&link.table, condition))
+            && (old.accepts_unmet_condition
+                || link.entry.answer.is_none() && is_unmet(&link.table, condition))
     })
 }
 

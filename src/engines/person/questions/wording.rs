@@ -282,7 +282,7 @@ pub(super) fn type_condition(link: &Link, people: &[Oid]) -> Option<String> {
 }
 
 /// Describes the [`type_condition`] by its usual value, as in `owner_type = 'User'`.
-fn describe_type_condition(link: &Link) -> Option<String> {
+pub(super) fn describe_type_condition(link: &Link) -> Option<String> {
     let column = quote_ident(&type_column(&link.table, &link.column.name)?);
     link.people
         .iter()
