@@ -44,3 +44,13 @@ INSERT INTO pages VALUES (1, 'dora');
 INSERT INTO posts VALUES (1, 'u4', 'hello');
 DELETE FROM users WHERE id = 4;
 SELECT test.equal(test.logged('author'), NULL), test.equal(test.logged('writer'), 'u4');
+
+-- The name also leaves the entries from before a migration replaced that key by an id.
+INSERT INTO users VALUES (5, NULL, 'eve'), (6, NULL, 'fay');
+INSERT INTO pages VALUES (2, 'eve'), (3, 'fay');
+ALTER TABLE pages ADD user_id int REFERENCES users ON DELETE SET NULL;
+UPDATE pages SET user_id = users.id FROM users WHERE username = author;
+ALTER TABLE pages DROP author;
+SELECT declare_rows('pages', 'user_id', 'shared');
+DELETE FROM users WHERE id = 5;
+SELECT test.equal(test.logged('author'), 'fay');

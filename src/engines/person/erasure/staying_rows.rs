@@ -58,13 +58,13 @@ struct OwnTime {
     value: Option<LinkValue>,
 }
 
-/// A link such as `user_id`, which a migration has copied to a new column `author_id` and then
-/// dropped. It shows whose the row was before the copying.
+/// A link such as `user_email`, from which a migration has filled a new column `user_id`, and which
+/// it has then dropped. It shows whose the row was before that.
 struct ReplacedLink {
     link_index: usize,
     /// The positions of its columns among those whose values the histories keep.
     indexes: Vec<usize>,
-    /// The index of the copying UPDATE among the row's versions.
+    /// The index of the UPDATE that filled the new column, among the row's versions.
     backfill: usize,
 }
 
@@ -280,7 +280,7 @@ impl StayingRows<'_> {
         let history = &histories[history_index];
         let indexes = rows.column_indexes(&self.discovery.links[link_index].columns());
         let stored_since = self.discovery.surviving[link_index].get(key).copied();
-        let replaced = self.replaced_link(rows, history, &indexes);
+        let replaced = self.replaced_link(link_index, rows, history);
 
         let mut time = OwnTime::default();
         let mut handover = None;
@@ -344,30 +344,40 @@ impl StayingRows<'_> {
         time
     }
 
-    /// Returns the removed link from which the columns `indexes` got their first value in this row.
+    /// Returns a removed link that led to the person when the link `successor` began to do so, with
+    /// its first value in this row.
     fn replaced_link(
         &self,
+        successor: usize,
         rows: &LoggedRows,
         history: &RowHistory,
-        indexes: &[usize],
     ) -> Option<ReplacedLink> {
+        let links = self.discovery.links;
+        let indexes_of = |link_index: usize| rows.column_indexes(&links[link_index].columns());
+        let indexes = indexes_of(successor);
         let mut versions = history.versions.iter();
-        let backfill = versions.position(|version| version.values(indexes) != [None, None])?;
-        let version = &history.versions[backfill];
+        let backfill = versions.position(|version| version.values(&indexes) != [None, None])?;
+        if backfill == 0 {
+            return None;
+        }
 
-        for (link_index, link) in self.discovery.links.iter().enumerate() {
+        let version = &history.versions[backfill];
+        let is_own = |link_index: usize| {
+            let [_, new] = version.values(&indexes_of(link_index));
+            new.is_some_and(|value| self.leads_to_person(link_index, &value, version))
+        };
+        for (link_index, link) in links.iter().enumerate() {
             if link.ended.is_some()
                 && link.table.name == rows.table.name
                 && rows.applies(link, version.moment)
+                && is_own(link_index)
+                && is_own(successor)
             {
-                let former_indexes = rows.column_indexes(&link.columns());
-                if version.values(&former_indexes)[1] == version.values(indexes)[1] {
-                    return Some(ReplacedLink {
-                        link_index,
-                        indexes: former_indexes,
-                        backfill,
-                    });
-                }
+                return Some(ReplacedLink {
+                    link_index,
+                    indexes: indexes_of(link_index),
+                    backfill,
+                });
             }
         }
         None

@@ -61,7 +61,9 @@ pub struct DroppedColumn {
 }
 
 impl From<ValueColumn> for DroppedColumn {
-    fn from(column: ValueColumn) -> DroppedColumn {
+    fn from(mut column: ValueColumn) -> DroppedColumn {
+        // A dropped key to `users.email` is no link any more, and counts like any email address.
+        column.copied_for.retain(|key| *key != column.name);
         DroppedColumn {
             name: column.name,
             is_declared: column.answer == ColumnAnswer::Personal,
