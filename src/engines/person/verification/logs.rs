@@ -166,12 +166,16 @@ impl LogSearch<'_> {
         }
 
         // Collect the start times of the transactions that may have deleted the person. A later
-        // `erase_person` overwrites `erased_at`, so also use the time of the person's DELETE entry.
+        // `erase_person` or the deadline of a mark overwrites `erased_at`, so also use the stored
+        // transactions, and the time of the person's DELETE entry.
         let mut starts: Vec<_> = self
             .erasure
             .iter()
             .map(|erasure| erasure.erased_at)
             .collect();
+        let removals = self.erasure.iter().flat_map(|one| &one.transactions);
+        let stamped = removals.filter_map(|removal| removal.start);
+        starts.extend(stamped.flat_map(pgrx::datum::TimestampWithTimeZone::try_from));
         for log in self.logs {
             for (name, logged) in log.own(audited) {
                 if *name == self.people.name {
