@@ -19,3 +19,12 @@ SELECT test.holds(preview('invoices') ~ '^invoices 1 already reverted; invoices 
 CALL mistake('job', 'DELETE FROM invoices');
 SELECT undo() \gexec
 SELECT test.equal((TABLE state), '(1,40,100) (2,0,5)');
+
+-- An empty maximum is NULL, which passes its CHECK. So the invoice is inserted whole.
+ALTER TABLE invoices DROP CONSTRAINT invoices_check, ADD largest int;
+SELECT create_rollup('invoices', 'largest', 'max(amount)', 'positions');
+ALTER TABLE invoices ADD CHECK (largest >= paid);
+CALL mistake('job', 'DELETE FROM invoices');
+SELECT revert('invoices') \gexec
+SELECT test.equal(new_data ->> 'paid', '40') FROM public_audit.audit_log
+WHERE (table_name, operation, new_data ->> 'id') = ('invoices', 'INSERT', '1') AND new_data ? 'largest';

@@ -14,3 +14,9 @@ INSERT INTO tickets VALUES (1, 1), (2, 1);
 CALL mistake('job', 'INSERT INTO venues VALUES (2); UPDATE events SET venue_id = 2, seats = 5; INSERT INTO tickets VALUES (3, 1)');
 SELECT revert('events') \gexec
 SELECT test.equal(events::text, '(1,1,2,2)'), test.equal((SELECT array_agg(id) FROM venues), '{1}') FROM events;
+
+-- The event also references the ticket for whose DELETE its UPDATE waits. That key is deferred, as all of Django's are.
+ALTER TABLE events ADD last_ticket_id int REFERENCES tickets DEFERRABLE INITIALLY DEFERRED;
+CALL mistake('job', 'UPDATE events SET seats = 3; INSERT INTO tickets VALUES (3, 1); UPDATE events SET last_ticket_id = 3');
+SELECT revert('events') \gexec
+SELECT test.equal(events::text, '(1,1,2,2,)') FROM events;

@@ -43,7 +43,7 @@ impl RollupLimit {
     }
 
     /// Returns the index of each INSERT among one table's `writes` that violates the CHECK while
-    /// its rollups are 0.
+    /// its rollups are empty.
     fn violating_inserts(&self, target: &UndoTarget, writes: &[UndoWrite]) -> Vec<usize> {
         let mut indexes = Vec::new();
         let mut childless = Vec::new();
@@ -53,12 +53,10 @@ impl RollupLimit {
             }
             let mut row = write.wanted.project(&self.check.columns);
             for name in &self.check.columns {
-                if target
-                    .columns
-                    .get(name)
-                    .is_some_and(|one| one.is_rollup_column)
+                if let Some(column) = target.columns.get(name)
+                    && column.is_rollup_column
                 {
-                    row.set(name, "0");
+                    row.set(name, if column.is_nullable { "null" } else { "0" });
                 }
             }
             indexes.push(index);
@@ -148,6 +146,11 @@ impl AffectedLimits {
     pub fn includes(&self, target: &UndoTarget, check: &CheckConstraint) -> bool {
         let mut limits = self.limits.iter();
         limits.any(|one| target.relatives.contains(&one.parent) && one.check == *check)
+    }
+
+    /// Checks whether the target's rows feed one of the limited rollups.
+    pub fn has_child(&self, target: &UndoTarget) -> bool {
+        self.children.contains(&target.relatives)
     }
 
     /// Returns the index of each UPDATE among the `writes` that would violate a limit with the

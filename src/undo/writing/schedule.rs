@@ -71,7 +71,10 @@ pub fn steps<'a>(
 }
 
 /// Returns the writes in `first`, and all that must not run before them.
-pub fn with_dependents(mut first: Vec<usize>, edges: &[Edge]) -> HashSet<usize> {
+pub fn with_dependents<'a>(
+    mut first: Vec<usize>,
+    edges: impl Iterator<Item = &'a Edge>,
+) -> HashSet<usize> {
     let mut found = HashSet::new();
     if first.is_empty() {
         return found;

@@ -6,7 +6,8 @@
 
 use super::constraints::{self, TargetForeignKey, UniqueIndex};
 use super::rollup_limits::RollupLimits;
-use super::{schedule, statements};
+use super::schedule::{self, Edge};
+use super::statements;
 use crate::attachment::feature::{ConsentRule, DerivedData};
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::trigger;
@@ -272,9 +273,14 @@ impl UndoWriter {
                 is_due,
             )
         };
-        // If the UPDATE of an event has to wait for its rollup, so must the DELETE of its venue.
+        // If the UPDATE of an event has to wait for its rollup, so must the DELETE of its venue. The
+        // DELETE of its last ticket must not, because the UPDATE is waiting for that.
+        let may_wait = |edge: &&Edge| !limits.has_child(&targets[writes[edge.then].table]);
         let violating = limits.violating_updates(targets, writes);
-        let postponed = schedule::with_dependents(violating.into_keys().collect(), &edges);
+        let postponed = schedule::with_dependents(
+            violating.into_keys().collect(),
+            edges.iter().filter(may_wait),
+        );
         let mut order = live_rows::explaining_missing_values(targets, writes, || {
             limits.apply_rollups_after(|| run(&|index| !postponed.contains(&index)))
         });
@@ -289,7 +295,7 @@ impl UndoWriter {
             if !self.over_limit.is_empty() {
                 return order;
             }
-            order.extend(limits.apply_rollups_after(|| run(&|index| postponed.contains(&index))));
+            order.extend(run(&|index| postponed.contains(&index)));
         }
         statements::complete_inserts(targets, writes, &late_columns);
 
