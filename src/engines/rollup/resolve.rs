@@ -18,7 +18,7 @@ use crate::pg::catalog::column_value::base_type;
 use crate::pg::catalog::defaults;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, Column, qualified_name, quote_ident};
-use crate::pg::catalog::{columns, constraints, operators};
+use crate::pg::catalog::{columns, constraints, operators, triggers};
 use crate::pg::query::Snapshot;
 use crate::pg::trees::expression::{Expression, with_explicit_casts};
 use pgrx::PgRelation;
@@ -59,9 +59,21 @@ fn reads_intermediate_values(reader: &Group, all: &[Group]) -> bool {
         is_own_parent(writer)
             && writer.at_commit == reader.at_commit
             && (writer.is_copy || reader.is_copy)
-            && writer.writes.iter().any(|one| reader.reads.contains(one))
+            && (writer.writes.iter().any(|one| reader.reads.contains(one))
+                || may_read_computed_column(reader))
     };
     is_own_parent(reader) && all.iter().any(feeds_reader)
+}
+
+/// Checks whether a column that the group reads can follow a rollup of the same row, as a `total`
+/// does that is generated from `inherited`, or that a trigger computes from it.
+fn may_read_computed_column(group: &Group) -> bool {
+    let table = group.child_oid;
+    let mut all = columns::all(table).into_iter();
+    let before_update =
+        pg_sys::TRIGGER_TYPE_ROW | pg_sys::TRIGGER_TYPE_BEFORE | pg_sys::TRIGGER_TYPE_UPDATE;
+    all.any(|column| column.generated.is_some() && group.reads.contains(&column.name))
+        || triggers::has_application_trigger(&[table], before_update)
 }
 
 fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
@@ -89,6 +101,14 @@ fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
         .iter()
         .map(|rollup| resolve_rollup(rollup, child, &parent, &keys, &mut reads));
     let mut resolved: Vec<_> = resolved.collect();
+    if is_copy {
+        // A copy must follow `ada` to `Ada`, although `citext` or a collation makes them equal.
+        for one in &mut resolved {
+            if column(&parent, &one.name, child).collation != Oid::INVALID {
+                one.equals = None;
+            }
+        }
+    }
     for i in 0..resolved.len() {
         if let Some(method) = average_by_division(rollups[i], rollups, &resolved, child) {
             resolved[i].method = method;
