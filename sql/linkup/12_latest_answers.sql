@@ -76,6 +76,17 @@ BEGIN
         RETURN NULL;
     END IF;
 
+    -- An imported choice must be compared with those from before latest_answers was filled. The
+    -- rows of this transaction have triggers of their own.
+    IF TG_OP = 'INSERT' AND NEW.created_at < now() THEN
+        INSERT INTO @private@.latest_answers (chooser_user_id, target_user_id, choice, answered_at)
+        SELECT chooser, target, c.choice, CASE WHEN c.choice THEN c.created_at ELSE c.updated_at END
+        FROM @schema@.contact_exchange_choices c
+        WHERE c.chooser_user_id = chooser AND c.target_user_id = target AND c.updated_at < now()
+        ORDER BY 4 DESC, 3 LIMIT 1
+        ON CONFLICT DO NOTHING;
+    END IF;
+
     INSERT INTO @private@.latest_answers AS a (chooser_user_id, target_user_id, choice, answered_at)
     VALUES (chooser, target, coalesce(NEW.choice, false),
             -- The service imports past choices in any order, each with its created_at.

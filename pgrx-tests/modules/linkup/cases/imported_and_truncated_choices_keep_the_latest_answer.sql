@@ -15,3 +15,11 @@ SELECT test.equal(test.contacts_of(802), '', 'no yes is left');
 SELECT test.say(1, 803, 804, true), test.say(1, 804, 803, false);
 DELETE FROM users WHERE id = test.id(803);
 SELECT test.equal(count(*), 0, 'answers') FROM linkup_private.latest_answers WHERE test.id(803) IN (chooser_user_id, target_user_id);
+
+-- An imported yes does not replace a newer no from before an adoption or update, after which latest_answers is empty.
+SELECT test.say(1, 801, 802, true), test.say(1, 802, 801, true);
+SELECT test.say(2, 801, 802, false);
+DELETE FROM linkup_private.latest_answers;
+INSERT INTO contact_exchange_choices (linkup_id, chooser_user_id, target_user_id, choice, created_at)
+VALUES (test.id(3), test.id(801), test.id(802), true, now() - interval '1 year');
+SELECT test.equal(test.contacts_of(802), '', 'her no holds after the import');
