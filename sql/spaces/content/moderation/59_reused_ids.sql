@@ -12,3 +12,6 @@ CREATE OR REPLACE TRIGGER _refuse_reused_id
 CREATE OR REPLACE TRIGGER _refuse_reused_id
     AFTER INSERT ON workshops FOR EACH ROW
     EXECUTE FUNCTION @private@.refuse_reused_id('workshop');
+CREATE OR REPLACE TRIGGER _refuse_reused_id
+    AFTER INSERT ON direct_message_messages FOR EACH ROW
+    EXECUTE FUNCTION @private@.refuse_reused_id('message');

@@ -26,9 +26,6 @@ BEGIN
     END IF;
 
     entity := coalesce(to_jsonb(NEW), to_jsonb(OLD));
-    IF TG_ARGV[0] = 'answer' THEN
-        change := change || jsonb_build_object('edited_author_id', NEW.author_id);
-    END IF;
     IF TG_ARGV[0] IN ('ticket', 'ticket_type', 'coupon', 'event_access') THEN
         SELECT e.space_id INTO space FROM @schema@.events e WHERE e.id = (entity ->> 'event_id')::uuid;
     ELSIF TG_ARGV[0] IN ('session', 'session_link', 'enrollment', 'assignment') THEN
@@ -44,13 +41,22 @@ BEGIN
             (entity ->> CASE TG_ARGV[0] WHEN 'post_tag' THEN 'post_id' WHEN 'question' THEN 'post_id'
                                         WHEN 'session_link' THEN 'session_id' WHEN 'event_access' THEN 'event_id' ELSE 'id' END)::uuid,
             lower(TG_OP), change);
+
+    -- An erasure removes the entries of an entity_id from all logs. A client can choose the id of an
+    -- answer, even a moderator's id. So the texts get an entry of their own, with a random one.
+    IF TG_ARGV[0] = 'answer' THEN
+        INSERT INTO @schema@.audit_logs (space_id, actor_id, actor_role, entity_type, entity_id, action, metadata)
+        VALUES (space, auth.uid(), @schema@.actor_role(space), 'answer_text', gen_random_uuid(), lower(TG_OP),
+                jsonb_build_object('old', jsonb_build_object('body', OLD.body), 'new', jsonb_build_object('body', NEW.body),
+                                   'answer_id', NEW.id, 'edited_author_id', NEW.author_id));
+    END IF;
     RETURN NULL;
 END;
 $$;
 COMMENT ON FUNCTION @private@.record_staff_change() IS
     'Internal. Trigger: logs a change in the chain of the space to which the row or its parent belongs. Arguments: the entity_type, then columns whose values are recorded as null.';
 
--- post_versions has the texts of a post. An answer has no versions, so its entry has both texts.
+-- post_versions has the texts of a post. An answer has no versions, so a second entry has both texts.
 CREATE OR REPLACE TRIGGER posts_record_staff_change
     AFTER UPDATE OF title, body, content, template_id ON posts
     FOR EACH ROW WHEN ((NEW.author_id = auth.uid()) IS NOT TRUE
@@ -59,7 +65,7 @@ CREATE OR REPLACE TRIGGER posts_record_staff_change
 CREATE OR REPLACE TRIGGER answers_record_staff_change
     AFTER UPDATE OF body ON answers
     FOR EACH ROW WHEN ((NEW.author_id = auth.uid()) IS NOT TRUE)
-    EXECUTE FUNCTION @private@.record_staff_change('answer');
+    EXECUTE FUNCTION @private@.record_staff_change('answer', 'body');
 CREATE OR REPLACE TRIGGER comments_record_staff_change
     AFTER UPDATE OF parent_id ON comments
     FOR EACH ROW WHEN (pg_trigger_depth() = 0)
@@ -108,8 +114,8 @@ CREATE OR REPLACE TRIGGER assignment_submissions_record_staff_change
 CREATE INDEX audit_logs_edited_author_idx ON audit_logs ((metadata ->> 'edited_author_id'))
     WHERE metadata ->> 'edited_author_id' IS NOT NULL;
 
--- A sealed entry cannot be redacted, so its texts are erased whole. The log takes the answer for
--- their subject. The entries are found by their own values, because they outlive the answer.
+-- A sealed entry cannot be redacted, so its texts are erased whole, through its random
+-- entity_id. The entries are found by their own values, because they outlive the answer.
 CREATE OR REPLACE FUNCTION @private@.erase_from_edits(person uuid, names text[], contacts text[])
 RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$

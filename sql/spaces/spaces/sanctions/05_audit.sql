@@ -26,7 +26,7 @@ COMMENT ON COLUMN audit_logs.action IS
 COMMENT ON COLUMN audit_logs.entity_id IS
     'The id of the changed row, or of the person, post or tag that it belongs to; NULL after that person is erased.';
 COMMENT ON COLUMN audit_logs.metadata IS
-    'The change, as {"old": …, "new": …}. An update has the changed columns, and an insert or delete has the whole row. Times are in UTC. The edit of an answer also has edited_author_id. NULL once the person in entity_id, or the author of an edited answer, is erased.';
+    'The change, as {"old": …, "new": …}. An update has the changed columns, and an insert or delete has the whole row. Times are in UTC. An entry answer_text also has answer_id and edited_author_id. NULL once the person in entity_id, or the author of an edited answer, is erased.';
 CREATE INDEX audit_logs_space_id_idx ON audit_logs (space_id, created_at);
 CREATE INDEX audit_logs_actor_id_idx ON audit_logs (actor_id, created_at);
 CREATE INDEX audit_logs_entity_id_idx ON audit_logs (entity_id, created_at);
