@@ -41,7 +41,8 @@ LANGUAGE plpgsql STABLE ROWS 1 SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 BEGIN
     IF is_stored AND EXISTS (SELECT FROM @schema@.directory_entries d WHERE d.user_id = person
-                             UNION ALL SELECT FROM @schema@.consent_preferences c WHERE c.user_id = person)
+                             UNION ALL SELECT FROM @schema@.consent_preferences c
+                                       WHERE c.user_id = person AND c.enabled AND c.category IN ('directory', 'messaging', 'investor_intros'))
        OR @private@.is_known_to_caller(person) THEN
         RETURN QUERY SELECT n.* FROM @schema@.member_names n WHERE n.user_id = person;
     ELSIF person IS NOT NULL THEN
@@ -50,4 +51,4 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION @private@.recipient_name(uuid, boolean) IS
-    'Internal. Returns the name and picture of a recipient. Both are NULL for a stranger who has neither a profile nor a consent, or whose row is not stored. Stable.';
+    'Internal. Returns the name and picture of a recipient. Both are NULL for a stranger who has neither a profile nor a consent to be contacted, or whose row is not stored. Stable.';
