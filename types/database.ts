@@ -1818,7 +1818,7 @@ export namespace spaces {
     entity_type: string;
     id: Generated<string>;
     /**
-     * The change, as {"old": …, "new": …}. An update has the changed columns, and an insert or delete has the whole row. Times are in UTC. The edit of an answer also has edited_author_id. NULL once the person in entity_id, or the author of an edited answer, is erased.
+     * The change, as {"old": …, "new": …}. An update has the changed columns, and an insert or delete has the whole row. Times are in UTC. An entry answer_text also has answer_id and edited_author_id. NULL once the person in entity_id, or the author of an edited answer, is erased.
      */
     metadata: Json | null;
     /**
