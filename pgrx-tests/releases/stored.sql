@@ -227,40 +227,40 @@ SELECT community_core.set_option('library_audit.audit_log', 'erase_after', '28 d
 DELETE FROM library.readers WHERE id = 1;
 
 -- A marked person who waits, a personal column, the people as actors, and a column that is no reference.
-CREATE SCHEMA club;
-CREATE TABLE club.members (id int PRIMARY KEY, name text, fee int, deleted_at timestamptz);
-CREATE TABLE club.profiles (id int PRIMARY KEY, member_id int NOT NULL UNIQUE REFERENCES club.members ON DELETE CASCADE);
-CREATE TABLE club.consents (profile_id int PRIMARY KEY REFERENCES club.profiles ON DELETE CASCADE);
-CREATE TABLE club.notes (id int PRIMARY KEY, member_id int REFERENCES club.members ON DELETE SET NULL, signature text, old_note_id int);
-SELECT community_core.audit_tables(schema => 'club');
-SELECT community_core.declare_people('club.members');
-SELECT community_core.declare_rows('club.consents', 'profile_id', 'own'), community_core.declare_rows('club.notes', 'member_id', 'shared'),
-       community_core.declare_rows('club.notes', 'signature', 'personal');
-SELECT community_core.set_option('club.members', 'is_actor', 'on'),
-       community_core.set_option('club.members', 'deleted_if', 'deleted_at IS NOT NULL'),
-       community_core.set_option('club_audit.audit_log', 'erase_after', '28 days'),
-       community_core.set_option('club_audit.audit_log', 'ignore_references', 'club.notes.old_note_id');
-INSERT INTO club.members SELECT n, 'Member ' || n, 30 + n FROM generate_series(1, 20) AS n;
-INSERT INTO club.profiles SELECT 100 + id, id FROM club.members;
-INSERT INTO club.consents SELECT id FROM club.profiles;
-INSERT INTO club.notes VALUES (1, 1, 'Member 1', 1);
-UPDATE club.members SET name = NULL, deleted_at = now() WHERE id = 1;
-UPDATE club.notes SET signature = NULL;
+CREATE SCHEMA guild;
+CREATE TABLE guild.members (id int PRIMARY KEY, name text, fee int, deleted_at timestamptz);
+CREATE TABLE guild.profiles (id int PRIMARY KEY, member_id int NOT NULL UNIQUE REFERENCES guild.members ON DELETE CASCADE);
+CREATE TABLE guild.consents (profile_id int PRIMARY KEY REFERENCES guild.profiles ON DELETE CASCADE);
+CREATE TABLE guild.notes (id int PRIMARY KEY, member_id int REFERENCES guild.members ON DELETE SET NULL, signature text, old_note_id int);
+SELECT community_core.audit_tables(schema => 'guild');
+SELECT community_core.declare_people('guild.members');
+SELECT community_core.declare_rows('guild.consents', 'profile_id', 'own'), community_core.declare_rows('guild.notes', 'member_id', 'shared'),
+       community_core.declare_rows('guild.notes', 'signature', 'personal');
+SELECT community_core.set_option('guild.members', 'is_actor', 'on'),
+       community_core.set_option('guild.members', 'deleted_if', 'deleted_at IS NOT NULL'),
+       community_core.set_option('guild_audit.audit_log', 'erase_after', '28 days'),
+       community_core.set_option('guild_audit.audit_log', 'ignore_references', 'guild.notes.old_note_id');
+INSERT INTO guild.members SELECT n, 'Member ' || n, 30 + n FROM generate_series(1, 20) AS n;
+INSERT INTO guild.profiles SELECT 100 + id, id FROM guild.members;
+INSERT INTO guild.consents SELECT id FROM guild.profiles;
+INSERT INTO guild.notes VALUES (1, 1, 'Member 1', 1);
+UPDATE guild.members SET name = NULL, deleted_at = now() WHERE id = 1;
+UPDATE guild.notes SET signature = NULL;
 
 -- A dropped personal column.
-ALTER TABLE club.notes ADD ip inet;
-UPDATE club.notes SET ip = '192.0.2.1';
-ALTER TABLE club.notes DROP ip;
+ALTER TABLE guild.notes ADD ip inet;
+UPDATE guild.notes SET ip = '192.0.2.1';
+ALTER TABLE guild.notes DROP ip;
 
 -- A benchmark over a view that finds the consent through a profile, and one with the option brackets.
-CREATE VIEW club.fees WITH (security_invoker) AS
-SELECT m.id, m.fee, EXISTS (SELECT FROM club.consents c WHERE c.profile_id = p.id) AS agrees
-FROM club.members m JOIN club.profiles p ON p.member_id = m.id;
-SELECT community_core.benchmark_table('club.average_fee', 'club.fees', 'id', 'fee', 'agrees');
-CREATE TABLE club.guests (id int PRIMARY KEY, age int, shares boolean);
-SELECT community_core.benchmark_table('club.guest_ages', 'club.guests', 'id', 'age', 'shares');
-SELECT community_core.set_option('club.guest_ages', 'brackets', '{20,25,30,35,40}');
-INSERT INTO club.guests SELECT n, 19 + n, true FROM generate_series(1, 20) AS n;
+CREATE VIEW guild.fees WITH (security_invoker) AS
+SELECT m.id, m.fee, EXISTS (SELECT FROM guild.consents c WHERE c.profile_id = p.id) AS agrees
+FROM guild.members m JOIN guild.profiles p ON p.member_id = m.id;
+SELECT community_core.benchmark_table('guild.average_fee', 'guild.fees', 'id', 'fee', 'agrees');
+CREATE TABLE guild.guests (id int PRIMARY KEY, age int, shares boolean);
+SELECT community_core.benchmark_table('guild.guest_ages', 'guild.guests', 'id', 'age', 'shares');
+SELECT community_core.set_option('guild.guest_ages', 'brackets', '{20,25,30,35,40}');
+INSERT INTO guild.guests SELECT n, 19 + n, true FROM generate_series(1, 20) AS n;
 
 -- A founder who has deleted her profile.
 DELETE FROM founders.community_profiles WHERE user_id = '00000000-0000-4000-8000-000000000002';
@@ -277,7 +277,7 @@ BEGIN
     ASSERT EXISTS (SELECT FROM community_state.daily_check WHERE name = 'analyze_log'), 'no run of analyze_log is stored';
     ASSERT EXISTS (TABLE community_state.waiting_erasure), 'no waiting erasure is stored';
     ASSERT EXISTS (SELECT FROM community_state.waiting_erasure WHERE is_mark), 'no marked person is stored';
-    ASSERT EXISTS (TABLE club.average_fee) AND EXISTS (TABLE club.guest_ages), 'a benchmark of the club is empty';
+    ASSERT EXISTS (TABLE guild.average_fee) AND EXISTS (TABLE guild.guest_ages), 'a benchmark of the guild is empty';
     ASSERT EXISTS (SELECT FROM community_core.status() WHERE check_name = 'rollup_doubt'), 'no doubt is stored';
     ASSERT to_regclass('library_audit.audit_log_seal_hashtext_idx') IS NOT NULL, 'no log has B-trees on its owners';
 END $$;
