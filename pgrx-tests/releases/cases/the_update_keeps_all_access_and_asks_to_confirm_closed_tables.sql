@@ -36,7 +36,8 @@ CREATE VIEW test.access AS
 SELECT concat_ws(' ', schemaname, tablename, policyname) AS name FROM pg_policies
 UNION ALL SELECT oid::regclass || ' ' || unnest(relacl)::text FROM pg_class
 UNION ALL SELECT oid::regprocedure || ' ' || unnest(proacl)::text FROM pg_proc WHERE pronamespace::regnamespace::text <> 'community_core';
-CREATE TABLE test.before AS TABLE test.access;
+-- A rollup replaces this trigger function, on which only its owner has a privilege.
+CREATE TABLE test.before AS SELECT * FROM test.access WHERE name !~ '^tenancy.keep_last_purchase_date\(\) (\w+)=X/\1$';
 \set said `psql -qXAt -c "ALTER EXTENSION community_core UPDATE" 2>&1`
 SELECT test.holds(:'said' !~ 'ERROR', :'said');
 SELECT test.equal(:'said' ~ format('WARNING:  table %s.%s decides[^\n]*revoked_at[^\n]*same migration', schema, relation), is_authorizing, :'said'),
