@@ -297,7 +297,9 @@ impl UndoAttempt<'_> {
         let consents = ConsentCheck::before_writes(writer);
         let order = self.deferred.write(writer, violations, arguments);
         for (row, stay) in writer.over_limit.drain(..) {
-            decisions.staying.add_values(row, stay);
+            decisions
+                .staying
+                .add_values_since(decisions.position, row, stay);
         }
         self.consents.extend(consents.changes(writer, undo.time));
         self.activity.add_undone(&undo.transaction, undo.time);

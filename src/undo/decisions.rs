@@ -42,7 +42,7 @@ pub struct Decisions<'a> {
     /// In a revert, the references without a constraint that the log proves.
     evidence: &'a OnceCell<Evidence>,
     /// The number of newer transactions that the call has undone.
-    position: usize,
+    pub position: usize,
     /// The call has older transactions left to undo after the current one.
     has_older: bool,
     pub staying: &'a mut StayingRows,
@@ -245,7 +245,7 @@ impl<'a> Decisions<'a> {
             let index = own[0].table;
             let later = undo.later_entries(&planned[index], &writer.targets[index]);
             self.later_values
-                .keep_known(later.target, own, self.staying);
+                .keep_known(later.target, own, self.staying, self.position);
             self.later_values
                 .keep_changed(&later, own, overview, self.position);
         }

@@ -26,9 +26,9 @@ pub struct StayingRows {
     rows: HashMap<UndoRowId, Stay>,
     /// The columns that earlier attempts of a revert found too late to have to stay, such as a
     /// consent that a person has withdrawn since.
-    values: HashMap<UndoRowId, Vec<Stay>>,
+    values: HashMap<UndoRowId, Vec<StayingValues>>,
     /// Those that the current attempt has found.
-    new_values: Vec<(UndoRowId, Stay)>,
+    new_values: Vec<(UndoRowId, StayingValues)>,
     /// The keys of `jsonb` columns that earlier attempts found to have to stay, with their columns.
     json_keys: HashMap<UndoRowId, Vec<(String, KeyPath)>>,
     pub family: Rc<TargetFamily>,
@@ -47,11 +47,18 @@ pub struct StayingRows {
     pub needs_repeat: bool,
 }
 
+struct StayingValues {
+    stay: Stay,
+    /// The position of the newest transaction whose change of the columns stays. The request's last
+    /// transaction has position 0.
+    since: usize,
+}
+
 impl StayingRows {
     pub fn begin_attempt(&mut self) {
         self.needs_repeat = false;
-        for (row, stay) in self.new_values.drain(..) {
-            self.values.entry(row).or_default().push(stay);
+        for (row, values) in self.new_values.drain(..) {
+            self.values.entry(row).or_default().push(values);
         }
     }
 
@@ -83,20 +90,29 @@ impl StayingRows {
     /// Makes the next attempt of a revert keep the columns of `stay`. If an earlier attempt has
     /// asked for that in vain, as for a column of the primary key, the whole row stays.
     pub fn add_values(&mut self, row: UndoRowId, stay: Stay) {
+        self.add_values_since(0, row, stay);
+    }
+
+    /// Works like [`StayingRows::add_values`], but the `since` newest transactions still revert the
+    /// columns. If only the oldest `seats` of an event is too small for its tickets, the newer
+    /// changes of `seats` are reverted, as under any other CHECK constraint.
+    pub fn add_values_since(&mut self, since: usize, row: UndoRowId, stay: Stay) {
         if self
-            .values_of(&row)
-            .iter()
+            .values_of(&row, since)
             .any(|one| one.columns == stay.columns)
         {
             self.add([(row, stay)]);
         } else {
-            self.new_values.push((row, stay));
+            self.new_values.push((row, StayingValues { stay, since }));
             self.needs_repeat = true;
         }
     }
 
-    pub fn values_of(&self, row: &UndoRowId) -> &[Stay] {
-        self.values.get(row).map_or(&[], Vec::as_slice)
+    /// Returns the columns that stay in the transaction at `position`.
+    pub fn values_of(&self, row: &UndoRowId, position: usize) -> impl Iterator<Item = &Stay> {
+        let all = self.values.get(row).into_iter().flatten();
+        all.filter(move |one| one.since <= position)
+            .map(|one| &one.stay)
     }
 
     /// Makes the next attempt of a revert keep the value at `path` in a `jsonb` column.

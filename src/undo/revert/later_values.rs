@@ -69,6 +69,7 @@ impl LaterValues {
         target: &UndoTarget,
         writes: &mut [UndoWrite],
         staying: &mut StayingRows,
+        position: usize,
     ) {
         if self.rows.is_empty() && !staying.has_values() {
             return;
@@ -93,7 +94,7 @@ impl LaterValues {
                 omit(target, write, stay);
             }
             let row = target.id_of(&write.wanted);
-            for stay in staying.values_of(&row) {
+            for stay in staying.values_of(&row, position) {
                 if omit(target, write, stay) {
                     known.stays.push(stay.clone());
                 }
