@@ -54,3 +54,14 @@ ALTER TABLE pages DROP author;
 SELECT declare_rows('pages', 'user_id', 'shared');
 DELETE FROM users WHERE id = 5;
 SELECT test.equal(test.logged('author'), 'fay');
+
+-- The same holds for a row that the application wrote with both keys. A dropped key to somebody else takes no entry with it.
+CREATE TABLE drafts (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE SET NULL,
+                     drafter text REFERENCES users (username), mentioned text REFERENCES users (username));
+SELECT audit_tables();
+SELECT declare_rows('drafts', 'user_id', 'shared'), declare_rows('drafts', 'drafter', 'shared'), declare_rows('drafts', 'mentioned', 'shared');
+INSERT INTO users VALUES (7, NULL, 'gus');
+INSERT INTO drafts VALUES (1, 7, 'gus', NULL), (2, 7, NULL, 'fay');
+ALTER TABLE drafts DROP drafter, DROP mentioned;
+DELETE FROM users WHERE id = 7;
+SELECT test.equal(test.logged('drafter'), NULL), test.equal(test.logged('mentioned'), 'fay');

@@ -344,6 +344,32 @@ impl StayingRows<'_> {
         time
     }
 
+    /// Returns the removed links that led to the person during her `time` in this row. A dropped
+    /// key such as `user_email` is personal only in those rows, because it may name somebody else.
+    fn removed_own_links(
+        &self,
+        rows: &LoggedRows,
+        history: &RowHistory,
+        time: &OwnTime,
+    ) -> Vec<&Link> {
+        let mut found = Vec::new();
+        for (link_index, link) in self.discovery.links.iter().enumerate() {
+            if link.ended.is_none() || link.table.name != rows.table.name {
+                continue;
+            }
+            let indexes = rows.column_indexes(&link.columns());
+            let is_own = |version: &HistoryVersion| {
+                let mut values = version.values(&indexes).into_iter().flatten();
+                rows.applies(link, version.moment)
+                    && values.any(|value| self.leads_to_person(link_index, &value, version))
+            };
+            if (time.versions.iter()).any(|index| is_own(&history.versions[*index])) {
+                found.push(link);
+            }
+        }
+        found
+    }
+
     /// Returns a removed link that led to the person when the link `successor` began to do so, with
     /// its first value in this row.
     fn replaced_link(
@@ -430,6 +456,7 @@ impl StayingRows<'_> {
 
         let versions = time.versions.iter().map(|index| &history.versions[*index]);
         let entries = versions.filter_map(|version| version.fingerprints.as_deref());
+        let removed_links = self.removed_own_links(rows, history, time);
         let mut personal = Vec::new();
         for (index, column) in rows.compared().columns.iter().enumerate() {
             let has_value =
@@ -438,6 +465,7 @@ impl StayingRows<'_> {
                 |entry: &EntryFingerprints| entry.overwrites(index) && is_removal(entry);
             if entries.clone().any(has_value)
                 && (always_personal[index]
+                    || removed_links.iter().any(|link| column.is_copy_for(link))
                     || column.is_content && entries.clone().any(is_overwritten))
             {
                 personal.push(index);
@@ -451,27 +479,31 @@ impl StayingRows<'_> {
 struct LinkCondition<'a> {
     link: &'a Link,
     sql: &'a str,
-    /// The indexes of the columns that it reads, among the table's compared columns.
-    columns: Vec<usize>,
+    /// The indexes of the columns that it reads, among the table's compared columns. `None` if it
+    /// no longer parses, so that no row meets it.
+    columns: Option<Vec<usize>>,
 }
 
 impl<'a> LinkCondition<'a> {
     fn of(link: &'a Link, rows: &LoggedRows) -> Option<LinkCondition<'a>> {
         let sql = link.entry.condition.as_ref()?;
         let parsed = parse_expression(&link.table, || sql.clone());
-        let numbers = parsed.map_or(Vec::new(), |expression| expression.columns);
-        let names = lookup::column_names(link.table.oid, &numbers);
-
-        let compared = rows.compared().columns.iter().enumerate();
-        let read = compared.filter(|(_, column)| names.contains(&column.name));
-        let columns = read.map(|(index, _)| index).collect();
+        let columns = parsed.ok().map(|expression| {
+            let names = lookup::column_names(link.table.oid, &expression.columns);
+            let compared = rows.compared().columns.iter().enumerate();
+            let read = compared.filter(|(_, column)| names.contains(&column.name));
+            read.map(|(index, _)| index).collect()
+        });
         Some(LinkCondition { link, sql, columns })
     }
 
     /// The condition can be evaluated only for the row's last values, so a row whose type has
     /// changed does not count: its former `owner_id` may be that of a team.
     fn is_met(&self, history: &RowHistory, is_live_match: bool) -> bool {
-        for index in &self.columns {
+        let Some(columns) = &self.columns else {
+            return false;
+        };
+        for index in columns {
             let entries = history
                 .versions
                 .iter()

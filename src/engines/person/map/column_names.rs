@@ -72,15 +72,16 @@ pub fn is_named_like_an_id(column: &str) -> bool {
     only_acts(column) || ID_WORDS.split_whitespace().any(|word| word == last)
 }
 
-/// The endings, without underscores, of ids that identify a person and reference no row.
+/// The endings, without underscores, of ids that identify a person and often reference no row.
 const PERSONAL_IDS: &str =
     "taxid vatid nationalid governmentid citizenid passportid deviceid advertisingid";
 
+pub fn is_named_like_a_personal_id(column: &str) -> bool {
+    ends_in_one_of(column, PERSONAL_IDS)
+}
+
 /// Checks whether even a text column of this name is a key, as `editor_id` and `updated_by` are.
 pub fn is_named_like_a_key(column: &str) -> bool {
-    if ends_in_one_of(column, PERSONAL_IDS) {
-        return false;
-    }
     let last = words(column).pop().unwrap_or_default();
     ["id", "ids", "uid", "uuid", "guid"].contains(&last.as_str()) || names_a_doer(column)
 }

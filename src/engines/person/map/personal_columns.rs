@@ -7,8 +7,9 @@
 
 use super::case::ErasureScope;
 use super::column_names::{
-    is_creator, is_named_like_a_key, is_named_like_a_name, is_named_like_an_id, is_named_like_copy,
-    is_named_like_own_value, is_named_personal, is_named_personal_number, is_type_of,
+    is_creator, is_named_like_a_key, is_named_like_a_name, is_named_like_a_personal_id,
+    is_named_like_an_id, is_named_like_copy, is_named_like_own_value, is_named_personal,
+    is_named_personal_number, is_type_of, refers_to,
 };
 use super::foreign_keys::ForeignKeys;
 use super::link::Link;
@@ -16,6 +17,7 @@ use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::AuditedTable;
 use crate::engines::person::spec::{Answer, Entry, Holds, Id, People};
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{self, columns};
 use crate::pg::trees::expression::has_word;
@@ -61,9 +63,7 @@ pub struct DroppedColumn {
 }
 
 impl From<ValueColumn> for DroppedColumn {
-    fn from(mut column: ValueColumn) -> DroppedColumn {
-        // A dropped key to `users.email` is no link any more, and counts like any email address.
-        column.copied_for.retain(|key| *key != column.name);
+    fn from(column: ValueColumn) -> DroppedColumn {
         DroppedColumn {
             name: column.name,
             is_declared: column.answer == ColumnAnswer::Personal,
@@ -117,7 +117,7 @@ impl ValueColumn {
             let is_key = keys
                 .iter()
                 .any(|key| *key == name || is_type_of(&name, key))
-                || is_named_like_a_key(&name)
+                || is_named_like_a_key(&name) && !is_personal_id(table, &name)
                 || Id::of(base_type) == Some(Id::Uuid) && is_named_like_an_id(&name);
             let is_content = !is_key && !BOOKKEEPING_TYPES.contains(&PgType::of(element).category);
             let looks_personal = !is_key && looks_personal(&name, element, is_content);
@@ -152,7 +152,7 @@ impl ValueColumn {
     pub fn is_personal_for(&self, link: &Link) -> bool {
         match self.answer {
             ColumnAnswer::No => false,
-            _ if link.is_direct() && self.copied_for.contains(&link.column.name) => true,
+            _ if link.is_direct() && self.is_copy_for(link) => true,
             ColumnAnswer::Personal => !is_about_somebody_else(link),
             ColumnAnswer::Missing => {
                 self.looks_personal && self.copied_for.is_empty() && finds_own_rows(link)
@@ -164,6 +164,11 @@ impl ValueColumn {
     /// false for a key, because the answer `no` means that its rows are not the person's.
     pub fn is_guessed(&self) -> bool {
         self.looks_personal || self.copied_for.iter().any(|key| *key != self.name)
+    }
+
+    /// Checks whether the column copies a value of the person whom `link` references.
+    pub fn is_copy_for(&self, link: &Link) -> bool {
+        self.answer != ColumnAnswer::No && self.copied_for.contains(&link.column.name)
     }
 
     /// Checks whether the column copies a value of another person than the one in `link`.
@@ -216,6 +221,18 @@ fn keys_to_personal_values(table: &Table, foreign_keys: &ForeignKeys) -> Vec<Str
         }
     }
     keys
+}
+
+/// Checks for a column such as `device_id` in a schema that has no other table, like
+/// `devices`, for it to reference.
+fn is_personal_id(table: &Table, column: &str) -> bool {
+    let is_referenced = |other: Oid| {
+        other != table.oid
+            && lookup::is_table(other)
+            && RelationName::of(other).is_some_and(|name| refers_to(column, &name.relation))
+    };
+    is_named_like_a_personal_id(column)
+        && !(lookup::members_of(&table.name.schema, "pg_class").into_iter()).any(is_referenced)
 }
 
 fn looks_personal(name: &str, element_type: Oid, is_content: bool) -> bool {
