@@ -343,7 +343,7 @@ fn may_wait(deleted: &Deleted) -> bool {
     let stored = pending::read(Some((deleted.source.key.table, &deleted.id)));
     let is_requested = stored.iter().any(|erasure| {
         let is_recent = erasure.erased_at.into_inner() == transaction::start();
-        (erasure.row_stays || is_recent) && erasure.since.is_finite()
+        (erasure.row_stays || is_recent) && !erasure.is_deferred()
     });
     !deleted.is_early && !is_requested
 }

@@ -157,10 +157,10 @@ impl LogSearch<'_> {
     }
 
     fn warn_of_deleted_together(&self, audited: &[(RelationName, LoggedTable)]) {
-        // `since` is `-infinity` while a legal hold or `erase_after` defers the erasure. All values
-        // are then retained on purpose, so do not warn about them.
+        // While a legal hold or `erase_after` defers the erasure, all values are retained on
+        // purpose, so do not warn about them.
         if let Some(erasure) = &self.erasure
-            && !erasure.since.is_finite()
+            && erasure.is_deferred()
         {
             return;
         }
