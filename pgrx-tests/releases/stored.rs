@@ -100,6 +100,24 @@ fn a_restored_dump_of_a_stored_release_keeps_the_rows_and_equals_a_fresh_install
     }
 }
 
+#[test]
+fn the_marked_person_of_0_12_0_is_erased_after_a_restore_with_her_dropped_column() {
+    let dump = unpacked("0.12.0", "./database.sql");
+    let database = loaded(&dump.replacen(" VERSION '0.12.0'", "", 1));
+    let mut client = database.connect();
+    run(&mut client, "SELECT community_core.migrate_modules()");
+    let traces = "SELECT DISTINCT trace FROM guild_audit.audit_log entry, unnest(ARRAY['192.0.2.1', '\"Member 1\"']) AS trace
+                  WHERE strpos(concat(old_data, new_data), trace) > 0";
+    assert_eq!(texts(&mut client, traces).len(), 2);
+
+    run(
+        &mut client,
+        "UPDATE community_state.waiting_erasure SET due_at = now()",
+    );
+    run(&mut client, "SELECT community_core.repeat_erasures()");
+    assert_eq!(texts(&mut client, traces), [""; 0]);
+}
+
 /// The earlier release called the column `size`, and stored it as text.
 #[test]
 fn a_step_renames_retypes_and_fills_a_column_once() {
