@@ -5,12 +5,14 @@ use crate::claims::support::client::run;
 use crate::claims::support::cluster::{Cluster, Database};
 use crate::claims::support::long::chosen_releases;
 use crate::claims::support::populated::{ADDITIONS, assert_same, faults, live_on, texts};
-use crate::claims::support::stored::{FOLDER, loaded, not_updated, unpacked};
+use crate::claims::support::stored::{FOLDER, not_updated, restored};
 
 /// Only a new installation gets these policies, and only since 0.3.0.
 const WITHOUT_DEFAULTS: &str = "
     SELECT community_core.drop_retention_policy(target, policy) FROM community_core.retention_policies()
     WHERE table_name ~ '[.](notifications|organization_invitations|resource_downloads)$'";
+
+const MIGRATE: &str = "SELECT error FROM community_core.migrate_modules() WHERE error IS NOT NULL";
 
 fn versions() -> Vec<String> {
     let files = std::fs::read_dir(FOLDER)
@@ -93,29 +95,26 @@ fn an_update_of_a_stored_release_keeps_the_rows_and_equals_a_fresh_installation(
 #[test]
 fn a_restored_dump_of_a_stored_release_keeps_the_rows_and_equals_a_fresh_installation() {
     for version in versions() {
-        let dump = unpacked(&version, "./database.sql");
-        let database = loaded(&dump.replacen(&format!(" VERSION '{version}'"), "", 1));
-        let migrate = "SELECT error FROM community_core.migrate_modules() WHERE error IS NOT NULL";
-        assert_opens_whole(&version, &database, migrate);
+        assert_opens_whole(&version, &restored(&version), MIGRATE);
     }
 }
 
 #[test]
 fn the_marked_person_of_0_12_0_is_erased_after_a_restore_with_her_dropped_column() {
-    let dump = unpacked("0.12.0", "./database.sql");
-    let database = loaded(&dump.replacen(" VERSION '0.12.0'", "", 1));
+    let database = restored("0.12.0");
     let mut client = database.connect();
-    run(&mut client, "SELECT community_core.migrate_modules()");
-    let traces = "SELECT DISTINCT trace FROM guild_audit.audit_log entry, unnest(ARRAY['192.0.2.1', '\"Member 1\"']) AS trace
-                  WHERE strpos(concat(old_data, new_data), trace) > 0";
-    assert_eq!(texts(&mut client, traces).len(), 2);
+    assert_eq!(texts(&mut client, MIGRATE), [""; 0]);
+    let traces = r#"
+        SELECT DISTINCT trace FROM guild_audit.audit_log entry, unnest(ARRAY['192.0.2.1', '"Member 1"', '"Member 2"']) AS trace
+        WHERE strpos(concat(old_data, new_data), trace) > 0"#;
+    assert_eq!(texts(&mut client, traces).len(), 3);
 
     run(
         &mut client,
         "UPDATE community_state.waiting_erasure SET due_at = now()",
     );
     run(&mut client, "SELECT community_core.repeat_erasures()");
-    assert_eq!(texts(&mut client, traces), [""; 0]);
+    assert_eq!(texts(&mut client, traces), [r#""Member 2""#]);
 }
 
 /// The earlier release called the column `size`, and stored it as text.

@@ -24,6 +24,12 @@ pub fn not_updated(version: &str) -> Database<'static> {
     })
 }
 
+/// Returns the release's dump, restored with this version of the extension and not yet migrated.
+pub fn restored(version: &str) -> Database<'static> {
+    let dump = unpacked(version, "./database.sql");
+    loaded(&dump.replacen(&format!(" VERSION '{version}'"), "", 1))
+}
+
 /// Runs a script in a new database, from a file that the server's user can read.
 pub fn loaded(script: &str) -> Database<'static> {
     let database = Database::bare(Cluster::shared());
