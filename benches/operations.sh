@@ -2,6 +2,8 @@
 # Compares CREATE EXTENSION with all modules to restoring the same schemas from a dump. Then
 # measures status() and an idle maintain() with 1,000,000 rows in each table, and with a tenth of
 # that. Loading the rows takes twelve minutes and 17 GB of disk space.
+# The load gives every user of linkup a deleted_at, but erases none. Four retention policies then
+# read all users, so status() with all modules misses its target.
 # usage: benches/operations.sh        PG_CONFIG says which PostgreSQL; ROWS and ROUNDS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
