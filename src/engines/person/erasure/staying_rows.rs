@@ -18,6 +18,7 @@ use crate::engines::audit::log_copies::live;
 use crate::engines::audit::log_copies::logged_table::NOW;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
 use crate::engines::person::map::case::{ErasureScope, LinkCase};
+use crate::engines::person::map::former;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::personal_columns::{finds_own_rows, has_staying_rows};
 use crate::engines::person::map::search::{
@@ -90,12 +91,17 @@ pub struct StayingRows<'a> {
     pub parents: HashMap<(usize, LinkValue), Vec<Period>>,
 }
 
+/// Checks whether [`StayingRows`] looks for personal values in the rows of `link`.
+pub fn is_visited(link: &Link) -> bool {
+    has_staying_rows(link) || former::is_dropped_personal_key(link)
+}
+
 impl StayingRows<'_> {
     /// Passes each staying row to `choose`, parents first. A row can be passed more than once.
     pub fn visit_all(mut self, mut choose: impl FnMut(StayingRow)) {
         let discovery = self.discovery;
         search::descend(discovery.links, &mut self.searched.clone(), |visit| {
-            if !has_staying_rows(visit.link) {
+            if !is_visited(visit.link) {
                 return Vec::new();
             }
             let work = || self.visit(visit, &mut choose);
@@ -228,6 +234,7 @@ impl StayingRows<'_> {
             // that is older than auditing. That is unnecessary if the person's row is gone and the
             // link is a direct foreign key, since no live row can reference it then.
             if self.discovery.reason == Reason::Deletion
+                && link.ended.is_none()
                 && link.erasure_scope() == ErasureScope::Deleted
                 && (self.person_stays || link.action.is_none() || !link.is_direct())
             {
@@ -278,7 +285,9 @@ impl StayingRows<'_> {
     ) -> OwnTime {
         let histories = rows.histories(key);
         let history = &histories[history_index];
-        let indexes = rows.column_indexes(&self.discovery.links[link_index].columns());
+        let link = &self.discovery.links[link_index];
+        let indexes = rows.column_indexes(&link.columns());
+        let until = self.discovery.until.min(link.until());
         let stored_since = self.discovery.surviving[link_index].get(key).copied();
         let replaced = self.replaced_link(link_index, rows, history);
 
@@ -320,7 +329,7 @@ impl StayingRows<'_> {
                 .is_some_and(|(one, other)| one.is_same(other));
             if (was_own || stays_own || is_in_handover)
                 && version.keeps_values()
-                && version.moment <= self.discovery.until
+                && version.moment <= until
             {
                 time.versions.push(index);
             }
@@ -463,11 +472,15 @@ impl StayingRows<'_> {
                 |entry: &EntryFingerprints| entry.values[index].iter().any(|one| one.is_value());
             let is_overwritten =
                 |entry: &EntryFingerprints| entry.overwrites(index) && is_removal(entry);
-            if entries.clone().any(has_value)
-                && (always_personal[index]
+            // A dropped key makes only itself personal, because the row may have a new owner.
+            let is_personal = if link.ended.is_some() {
+                column.name == link.column.name
+            } else {
+                always_personal[index]
                     || removed_links.iter().any(|link| column.is_copy_for(link))
-                    || column.is_content && entries.clone().any(is_overwritten))
-            {
+                    || column.is_content && entries.clone().any(is_overwritten)
+            };
+            if is_personal && entries.clone().any(has_value) {
                 personal.push(index);
             }
         }
@@ -573,7 +586,7 @@ fn compare_with_live_rows(
             own_since: candidate
                 .time
                 .since
-                .filter(|_| history.status == RowStatus::Live),
+                .filter(|_| history.status == RowStatus::Live && link.ended.is_none()),
         });
     }
 }

@@ -337,6 +337,17 @@ pub fn dropped_columns(table: &Table) -> Vec<ValueColumn> {
     found.into_values().collect()
 }
 
+/// Checks whether `link` is a dropped key such as `user_email`, whose values an erasure removes
+/// although their rows stay.
+pub fn is_dropped_personal_key(link: &Link) -> bool {
+    let is_key = |column: &ValueColumn| column.name == link.column.name && column.is_copy_for(link);
+    link.ended.is_some()
+        && link.parent.is_some()
+        && link.table.oid != Oid::INVALID
+        && link.erasure_scope() != ErasureScope::Nothing
+        && dropped_columns(&link.table).iter().any(is_key)
+}
+
 /// Returns the former links that erasures follow for a table of people, or `auth.users` for `None`.
 fn resolve(stored: &[StoredLink], people: Option<Oid>) -> Vec<Link> {
     // Former links may only use the audit logs of the role that owns the table of people. On
