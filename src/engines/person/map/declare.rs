@@ -66,8 +66,8 @@ pub fn declare(table: Oid, mut entry: Entry) {
 }
 
 /// Warns if a column without a foreign key is declared again with another parent, or with another
-/// condition while there are several tables of people. The caller may want a polymorphic `owner_id`
-/// to reference both `users` and `admins`, but the second declaration replaces the first.
+/// condition that chooses among several tables of people. The caller may want a polymorphic
+/// `owner_id` to reference both `users` and `admins`, but the second declaration replaces the first.
 fn warn_of_replaced(link: &Link) {
     let Some(old) = map::declared(link.table.oid, &link.column.name) else {
         return;
@@ -80,7 +80,7 @@ fn warn_of_replaced(link: &Link) {
         old.filter(|old| new.as_ref().is_some_and(|new| new != old))
     };
     let mut condition = replaced(old.condition, &link.entry.condition);
-    if condition.is_some() && defaults::declared().len() <= 1 {
+    if condition.is_some() && (link.parent.is_some() || defaults::declared().len() <= 1) {
         condition = None;
     }
     if let Some(former) = replaced(old.parent, &link.entry.parent).or(condition) {
@@ -92,7 +92,7 @@ fn warn_of_replaced(link: &Link) {
 /// Resolves the declared column's parent table and tables of people. For `holds => 'owned'` on
 /// `orders.address_id`, returns the reverse link, `addresses.id`, by which an export reads
 /// addresses.
-fn link_of(table: Oid, entry: &Entry) -> Link {
+pub fn link_of(table: Oid, entry: &Entry) -> Link {
     // The installation scripts of modules declare only columns that lead to `auth.users`. So skip
     // the tables of `declare_people`, which would require reading every foreign key in the
     // database.

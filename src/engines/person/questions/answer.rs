@@ -6,7 +6,7 @@
 
 use super::line::OfferKind;
 use super::wording::{describe_type_condition, holds_of_dismissal, type_condition};
-use super::{column_answer, open_questions};
+use super::{column_answer, missing_conditions, open_questions};
 use crate::attachment::names::parse_expression;
 use crate::attachment::table::Table;
 use crate::engines::person::map::case::ErasureScope;
@@ -198,20 +198,31 @@ impl AnsweredTable {
             && !(is_plain_id && has_former_guess(&old, &link))
         {
             return Entry {
+                condition: (old.condition.clone()).or_else(|| self.condition_for_parent(&old)),
                 holds: old.holds,
                 parent: old.parent,
-                condition: old.condition,
                 ..link.entry
             };
         }
 
         if is_plain_id {
             self.refuse_key_to_other_table(column);
-            let relation = catalog::open(column.table);
-            link.entry.condition = type_condition(&link, &link.people)
-                .map(|text| Expression::of_condition("condition", &text, &relation).sql);
+            link.entry.condition = self.stored(type_condition(&link, &link.people));
         }
         link.entry
+    }
+
+    /// Returns the condition for a polymorphic key whose table of people `declare_parent` has named.
+    fn condition_for_parent(&self, old: &Entry) -> Option<String> {
+        let link = Link::new(self.table.clone(), old.clone(), &self.keys);
+        defaults::key_of(link.parent.as_ref()?.table)?;
+        self.stored(missing_conditions::needed_by(&link))
+    }
+
+    /// Returns a condition on the table in the form that a declaration stores.
+    fn stored(&self, condition: Option<String>) -> Option<String> {
+        let relation = catalog::open(self.table.oid);
+        Some(Expression::of_condition("condition", &condition?, &relation).sql)
     }
 
     /// Refuses an `order_id` without a foreign key. It would count as a person's id, and give user

@@ -143,11 +143,13 @@ fn type_column(table: &Table, condition: &str) -> Option<String> {
 
 /// Returns the SQL that repeats the declaration with `condition`. A declaration with the answer
 /// `shared` needs two calls: `declare_personal_data` sets the condition but cannot store that
-/// answer, and `declare_rows` then restores the answer and keeps the condition.
-fn calls(table: &Table, entry: &Entry, condition: String) -> String {
+/// answer, and `declare_rows` then restores the answer and keeps the condition. The first call
+/// keeps the parent of `declare_parent`.
+pub(super) fn calls(table: &Table, entry: &Entry, condition: String) -> String {
     let with_condition = Entry {
         condition: Some(condition),
         answer: None,
+        parent: None,
         ..entry.clone()
     };
     let mut calls = vec![with_condition.create_call(table)];
