@@ -457,7 +457,7 @@ fn values_for(
         // Values from before a migration replaced the primary key may be those of another column.
         let mut values = BTreeSet::from_iter(last(&indexes));
         for version in &history.versions {
-            if child.ended.is_none() && !rows.has_new_key_since(version.moment) {
+            if !rows.has_new_key_since(version.moment) {
                 let sides = version
                     .values(own)
                     .into_iter()

@@ -370,9 +370,13 @@ fn resolve(stored: &[StoredLink], people: Option<Oid>) -> Vec<Link> {
         .iter()
         .filter(|stored| stored.link.leads_to(people) && !stored.link.is_forgotten);
     own.filter_map(|stored| {
-        owners
+        let mut link = owners
             .iter()
-            .find_map(|owner| stored.link.clone().into_link(stored.ended_at, *owner))
+            .find_map(|owner| stored.link.clone().into_link(stored.ended_at, *owner))?;
+        // `Link::is_direct` must hold for a dropped key to `users.email` too.
+        let parent = link.parent.as_ref().map(|parent| parent.table);
+        link.people.extend(people.filter(|_| parent == people));
+        Some(link)
     })
     .collect()
 }
