@@ -5,13 +5,15 @@
 //! - [`terms`], [`query`] and [`excerpt`] prepare documents, queries and results for search.
 //! - [`redact`] removes a person's identifiers from a text.
 //! - [`secret`] guesses from a column's name whether it stores a password or token.
-//! - [`table_name`] recognizes a table in the name of its model.
+//! - [`table_name`] recognizes a table in the name of its model, and [`generic_key`] the columns of
+//!   Django's generic foreign key.
 //! - [`json`] parses users' documents, [`template`] fills placeholders in SQL, and [`sql_layout`]
 //!   wraps it for a terminal.
 
 pub mod clean;
 pub mod excerpt;
 pub mod fold;
+pub mod generic_key;
 pub mod json;
 pub mod link;
 pub mod phone;

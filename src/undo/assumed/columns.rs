@@ -17,6 +17,7 @@ use crate::pg::catalog::{self, Column, columns, constraints};
 use crate::pg::claims;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Record};
+use crate::text::generic_key::{self, CONTENT_TYPES};
 use crate::text::secret::{words, words_with_digits};
 use crate::text::table_name::{spellings, spells_table};
 use crate::undo::planning::column::INTEGERS;
@@ -27,8 +28,6 @@ use std::cell::{OnceCell, RefCell};
 use std::cmp::Reverse;
 use std::collections::HashMap;
 use std::rc::Rc;
-
-const CONTENT_TYPES: &str = "django_content_type";
 
 /// A column that seems to reference other rows.
 pub struct AssumedReference {
@@ -167,7 +166,7 @@ impl ReferenceFinder {
         let is_content_type = |id: &mut IdColumn| match constrained_to(id.name) {
             Some(parent) => RelationName::of(parent).is_some_and(|it| it.relation == CONTENT_TYPES),
             None => {
-                id.stem.ends_with(&["content", "type"].map(String::from))
+                generic_key::names_content_type(&id.stem)
                     && catalog::find(&schema.name, CONTENT_TYPES).is_some()
             }
         };
@@ -243,24 +242,15 @@ struct IdColumn<'a> {
 
 impl IdColumn<'_> {
     fn of(column: &Column) -> Option<IdColumn<'_>> {
-        let mut stem = words(&column.name);
-        stem.pop_if(|last| last == "id" || last == "pk")?;
-        (!stem.is_empty()).then(|| IdColumn {
+        Some(IdColumn {
             name: &column.name,
-            stem,
+            stem: generic_key::stem(&column.name)?,
             id_type: comparable_type(column),
         })
     }
 
-    /// Returns the words that both columns of a generic key share: `target` for `target_object_id`
-    /// and `target_content_type_id`, and none for `object_id` and `content_type_id`.
     fn role(&self) -> &[String] {
-        let generic = ["object", "obj", "content", "type", "ct"];
-        let last = self
-            .stem
-            .iter()
-            .rposition(|word| !generic.contains(&word.as_str()));
-        &self.stem[..last.map_or(0, |index| index + 1)]
+        generic_key::role(&self.stem)
     }
 
     fn reference(
