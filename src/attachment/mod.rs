@@ -19,6 +19,7 @@ pub mod bypass;
 pub mod cause;
 pub mod check;
 pub mod compat;
+pub mod content_types;
 pub mod daily;
 pub mod feature;
 pub mod finding;

@@ -6,8 +6,8 @@
 //!
 //! Both tables must be audited in the same log, and be in the same schema.
 
+use crate::attachment::content_types::{ContentType, ContentTypes};
 use crate::attachment::feature::DerivedData;
-use crate::attachment::table::Table;
 use crate::engines::audit::image::plain_text;
 use crate::engines::audit::scope::ListedTable;
 use crate::engines::audit::{self, IGNORE_REFERENCES, has_pseudonym, name_list};
@@ -15,8 +15,6 @@ use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{self, Column, columns, constraints};
 use crate::pg::claims;
-use crate::pg::owner_rights::as_owner;
-use crate::pg::query::{self, Record};
 use crate::text::generic_key::{self, CONTENT_TYPES};
 use crate::text::secret::{words, words_with_digits};
 use crate::text::table_name::{spellings, spells_table};
@@ -352,44 +350,30 @@ impl AuditedSchema {
     /// content types, if a foreign key references it.
     fn content_types(&self, constrained_to: Option<Oid>) -> Rc<HashMap<String, Rc<ParentTable>>> {
         let read = || {
-            let types =
-                Table::of(constrained_to.or_else(|| catalog::find(&self.name, CONTENT_TYPES))?)?;
-            for name in ["id", "app_label", "model"] {
-                types.column(name)?;
-            }
-            let sql = format!(
-                "SELECT id::text, lower(concat(app_label, '_', model)), lower(model) FROM {}",
-                types.name
-            );
-            let read_type = |row: &Record| Some((row.text(1)?, row.text(2)?, row.text(3)?));
-            let rows = as_owner(types.owner, || query::rows(&sql, &[], read_type));
-            Some(self.tables_of_content_types(rows.into_iter().flatten().collect()))
+            let table = constrained_to.or_else(|| catalog::find(&self.name, CONTENT_TYPES))?;
+            Some(self.tables_of_content_types(ContentTypes::of(table)?.read()))
         };
         self.content_types
             .get_or_init(|| Rc::new(read().unwrap_or_default()))
             .clone()
     }
 
-    /// Maps the ids of Django's content types to tables. `types` has the id, the default table name
-    /// (`blog_post`) and the model (`post`) of each content type.
+    /// Maps the ids of Django's content types to tables.
     ///
     /// If no table has the default name, the model has set `db_table`. It then gets a table that is
     /// no other model's default, and whose name spells the model with or without a prefix: `posts`
     /// for `post`, or `django_flatpage` for `flatpage`.
-    fn tables_of_content_types(
-        &self,
-        types: Vec<(String, String, String)>,
-    ) -> HashMap<String, Rc<ParentTable>> {
+    fn tables_of_content_types(&self, types: Vec<ContentType>) -> HashMap<String, Rc<ParentTable>> {
         let parents = self.parents().iter();
         let mut by_name: HashMap<_, _> =
             parents.map(|one| (one.name.to_lowercase(), one)).collect();
         let mut tables = HashMap::new();
         let mut renamed = Vec::new();
-        for (id, name, model) in types {
-            if let Some(table) = by_name.remove(&name) {
-                tables.insert(id, table.clone());
-            } else if catalog::find(&self.name, &name).is_none() {
-                renamed.push((id, model));
+        for one in types {
+            if let Some(table) = by_name.remove(&one.default_table) {
+                tables.insert(one.id, table.clone());
+            } else if catalog::find(&self.name, &one.default_table).is_none() {
+                renamed.push((one.id, one.model));
             }
         }
 

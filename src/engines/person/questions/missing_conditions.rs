@@ -2,18 +2,17 @@
 //! whatever `owner_type` says, user 1 is exported and erased with the pages of team 1.
 
 use super::unmet_conditions::calls;
-use super::wording::{type_column, type_condition};
+use super::wording::type_condition;
+use crate::attachment::content_types::{ContentType, ContentTypes};
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
 use crate::attachment::table::Table;
 use crate::attachment::{guard, store};
-use crate::engines::person::map::column_names::refers_to;
+use crate::engines::person::map::column_names::{is_type_of, refers_to};
 use crate::engines::person::map::declare::link_of;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::spec::{Entry, Holds, Id};
 use crate::pg::catalog::{self, columns, quote_ident};
-use crate::pg::owner_rights::as_owner;
-use crate::pg::query::{self, Record};
 use crate::state::module_tables;
 use crate::text::generic_key::{CONTENT_TYPES, is_content_type_of};
 use crate::text::table_name::spells_table;
@@ -51,58 +50,83 @@ fn can_be_confused(referenced: Oid, column: &str) -> bool {
 }
 
 /// The column that says to which table a polymorphic key refers.
-enum TypeColumn {
-    /// Has the name of a model, as `owner_type` does.
-    ModelName(String),
-    /// Has the id of a row in this table of Django's content types.
-    ContentType(String, Table),
+struct TypeColumn {
+    /// Quoted for SQL.
+    name: String,
+    /// Set if the column has the id of one of Django's content types. Otherwise it has the name of
+    /// a model, as `owner_type` does.
+    content_types: Option<ContentTypes>,
 }
 
 impl TypeColumn {
     fn of(table: &Table, key: &str) -> Option<TypeColumn> {
-        if let Some(name) = type_column(table, key) {
-            return Some(TypeColumn::ModelName(name));
+        let columns = columns::all(table.oid);
+        let find = |is_named_for: fn(&str, &str) -> bool| {
+            let column = columns.iter().find(|one| is_named_for(&one.name, key))?;
+            Some(quote_ident(&column.name))
+        };
+        if let Some(name) = find(is_type_of) {
+            return Some(TypeColumn {
+                name,
+                content_types: None,
+            });
         }
-        let mut names = columns::all(table.oid).into_iter().map(|one| one.name);
-        let name = names.find(|other| is_content_type_of(other, key))?;
-        let types = Table::of(catalog::find(&table.name.schema, CONTENT_TYPES)?)?;
-        let needed = ["id", "app_label", "model"];
-        (needed.iter().all(|one| types.column(one).is_some()))
-            .then_some(TypeColumn::ContentType(name, types))
+
+        let name = find(is_content_type_of)?;
+        let types = ContentTypes::of(catalog::find(&table.name.schema, CONTENT_TYPES)?)?;
+        Some(TypeColumn {
+            name,
+            content_types: Some(types),
+        })
+    }
+
+    /// Returns the conditions that may select the rows of the `referenced` tables, each after the
+    /// case in which it is right. Returns none if no content type fits one of these tables.
+    fn conditions(&self, link: &Link, referenced: &[Oid]) -> Vec<(String, String)> {
+        let column = &self.name;
+        let Some(types) = &self.content_types else {
+            let case = format!("if {column} names a table");
+            return Vec::from_iter(type_condition(link, referenced).map(|sql| (case, sql)));
+        };
+
+        let types = types.read();
+        let mut conditions = Vec::new();
+        for parent in referenced.iter().filter_map(|table| Table::of(*table)) {
+            for one in content_types_of(&parent, &types) {
+                // The id is written into SQL, so it must be a number.
+                if let Ok(id) = one.id.parse::<i64>() {
+                    let case = format!("if {} is the model of {}", one.label, parent.name);
+                    conditions.push((case, format!("{column} = {id}")));
+                }
+            }
+        }
+        conditions
     }
 }
 
-/// Returns the id and the label, such as `auth.user`, of each content type that can stand for
-/// `table`. Unless one has it as its default table, a model has set `db_table`, and its name decides.
-fn content_types_of(table: &Table, types: &Table) -> Vec<(i64, String)> {
-    let sql = format!(
-        "SELECT id::bigint, app_label::text, model::text FROM {} ORDER BY 1",
-        types.name
-    );
-    let read = |row: &Record| Some((row.required::<i64>(1), row.text(2)?, row.text(3)?));
-    let rows = as_owner(types.owner, || query::rows(&sql, &[], read));
-
-    let name = &table.name.relation;
-    let (mut found, others): (Vec<_>, Vec<_>) = (rows.into_iter().flatten())
-        .partition(|(_, app, model)| format!("{app}_{model}").eq_ignore_ascii_case(name));
+/// Returns the content types whose default table is `table`. If there is none, its model has set
+/// `db_table`, so returns those whose model spells the table, as `team` does `teams`.
+fn content_types_of<'a>(table: &Table, types: &'a [ContentType]) -> Vec<&'a ContentType> {
+    let name = table.name.relation.to_lowercase();
+    let mut found = Vec::from_iter(types.iter().filter(|one| one.default_table == name));
     if found.is_empty() {
-        found = others;
-        found.retain(|(_, _, model)| spells_table(model, name));
+        found.extend(types.iter().filter(|one| spells_table(&one.model, &name)));
     }
-    let labelled = |(id, app, model)| (id, format!("{app}.{model}"));
-    found.into_iter().map(labelled).collect()
+    found
 }
 
 pub fn findings() -> Vec<Finding> {
-    let mut declared = store::all::<Entry>();
-    declared.retain(|one| {
-        let entry = one.typed::<Entry>();
-        entry.is_some_and(|entry| TypeColumn::of(&one.table, &entry.key()).is_some())
+    let declared = store::all::<Entry>();
+    let polymorphic = declared.iter().filter_map(|one| {
+        let entry = one.typed::<Entry>()?;
+        Some((&one.table, entry, TypeColumn::of(&one.table, &entry.key())?))
     });
-    guard::each(declared, |one| finding(&one.table, one.typed()?))
+    guard::each(polymorphic, |(table, entry, type_column)| {
+        finding(table, entry, &type_column)
+    })
 }
 
-fn finding(table: &Table, entry: &Entry) -> Option<Finding> {
+fn finding(table: &Table, entry: &Entry, type_column: &TypeColumn) -> Option<Finding> {
     if !matches!(entry.holds, Holds::Person | Holds::Parent)
         || entry.stays && !entry.exported
         || !table.is_owned_by_caller()
@@ -116,36 +140,20 @@ fn finding(table: &Table, entry: &Entry) -> Option<Finding> {
         return None;
     }
 
-    let choice = |case: String, condition| Fix::choice(case, calls(table, entry, condition));
-    let mut fixes = Vec::new();
-    let type_column = match TypeColumn::of(table, &entry.key())? {
-        TypeColumn::ModelName(name) => {
-            let column = quote_ident(&name);
-            let condition = type_condition(&link, &referenced)?;
-            fixes.push(choice(format!("if {column} names a table"), condition));
-            column
-        }
-        TypeColumn::ContentType(name, types) => {
-            let column = quote_ident(&name);
-            for parent in referenced.into_iter().filter_map(Table::of) {
-                for (id, label) in content_types_of(&parent, &types) {
-                    let case = format!("if {label} is the model of {}", parent.name);
-                    fixes.push(choice(case, format!("{column} = {id}")));
-                }
-            }
-            if fixes.is_empty() {
-                fixes.push(Fix::advice(format!(
-                    "Pass a condition on {column} to declare_personal_data."
-                )));
-            }
-            column
-        }
-    };
-    fixes.push(choice("if all rows count".to_owned(), "true".to_owned()));
+    let column = &type_column.name;
+    let choice = |(case, condition)| Fix::choice(case, calls(table, entry, condition));
+    let conditions = type_column.conditions(&link, &referenced);
+    let mut fixes = Vec::from_iter(conditions.into_iter().map(choice));
+    if fixes.is_empty() {
+        fixes.push(Fix::advice(format!(
+            "Pass a condition on {column} to declare_personal_data."
+        )));
+    }
+    fixes.push(choice(("if all rows count".to_owned(), "true".to_owned())));
 
     let object = format!("{}.{}", table.name, quote_ident(&entry.key()));
     let detail = format!(
-        "the declaration ignores {type_column}, so it takes the rows of every type that have the same id"
+        "the declaration ignores {column}, so it takes the rows of every type that have the same id"
     );
     Some(Finding::warning(object, detail).with_fixes(fixes))
 }
