@@ -1,5 +1,5 @@
 -- modules: none
--- Notes name a user. Ada is renamed, Bob takes her first name, and a migration then drops that key.
+-- Notes name a user. Ada is renamed, Bob takes her former name, and a migration then drops that key.
 \ir ../removal.sql
 CREATE TABLE notes (id int PRIMARY KEY, mentioned text REFERENCES users (name) ON UPDATE CASCADE ON DELETE SET NULL);
 SELECT audit_tables();
@@ -13,7 +13,7 @@ DELETE FROM notes WHERE id = 6;
 ALTER TABLE notes DROP mentioned;
 CREATE VIEW test.erased AS SELECT string_agg(DISTINCT key, ',' ORDER BY key) FROM audit_feed('notes') WHERE changes IS NULL;
 
--- Ada is anonymized, and her last name was the ghost's while the key existed.
+-- Ada takes a name that was user 9's while the key existed, and is then anonymized.
 UPDATE users SET name = 'spirit' WHERE id = 9;
 UPDATE users SET name = 'ghost' WHERE id = 1;
 UPDATE users SET name = 'gone-1' WHERE id = 1;

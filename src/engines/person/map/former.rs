@@ -373,7 +373,8 @@ fn resolve(stored: &[StoredLink], people: Option<Oid>) -> Vec<Link> {
         let mut link = owners
             .iter()
             .find_map(|owner| stored.link.clone().into_link(stored.ended_at, *owner))?;
-        // `Link::is_direct` must hold for a dropped key to `users.email` too.
+        // A dropped key to `users.email` leads to the person directly, which `Link::is_direct` sees
+        // in `people`. Otherwise an erasure would apply the rules for a child of her rows to it.
         let parent = link.parent.as_ref().map(|parent| parent.table);
         link.people.extend(people.filter(|_| parent == people));
         Some(link)
