@@ -16,7 +16,7 @@ pub mod rollup;
 
 // The event triggers call these around DDL statements. If `orders.user_id` is dropped, they record
 // that it referenced a person, so that erasing the person still finds the earlier audit entries.
-pub use person::map::migrations::{after_statement, before_statement};
+pub use crate::engines::person::declarations::migrations::{after_statement, before_statement};
 
 use crate::attachment::daily::DailyCheck;
 use crate::attachment::feature::{Engine, FeatureSpec};
@@ -63,7 +63,7 @@ pub fn list_attachments() -> Vec<ListedAttachment> {
 /// Returns the checks that `maintain` runs once a day.
 pub fn daily_checks() -> Vec<&'static DailyCheck> {
     vec![
-        &benchmark::publish::daily::CHECK,
+        &benchmark::calls::daily::CHECK,
         &pair::missing::CHECK,
         &person::leftovers::CHECK,
         &person::questions::unmet_conditions::CHECK,
@@ -96,7 +96,7 @@ pub fn apply_waiting_writes() {
 /// Updates the table names that the personal data map and formerly audited tables have stored
 /// outside triggers. Each element is `[before, after]` for one renamed table.
 pub fn follow_renames(renamed: Vec<[Table; 2]>) {
-    person::map::migrations::follow_renames(&renamed);
+    person::declarations::migrations::follow_renames(&renamed);
     audit::tables::stopped::follow_renames(renamed);
 }
 
@@ -170,9 +170,7 @@ fn audit_tables(
 fn drop_audit_log(log: Option<Regclass>) {
     let _snapshot = Snapshot::PerQuery.enter();
     audit::tables::detach::drop_log(required(log, "log").oid(), |log| {
-        person::erasure::request::with_search_settings(|| {
-            person::erasure::delayed::carry_out_in(log)
-        })
+        person::starts::request::with_search_settings(|| person::starts::delayed::carry_out_in(log))
     });
 }
 
@@ -191,7 +189,7 @@ fn declare_people(
 > {
     let _snapshot = Snapshot::PerQuery.enter();
     let table = required(table, "table").oid();
-    let links = person::map::people::declare(table, &all());
+    let links = person::declarations::people::declare(table, &all());
     person::questions::unerasable::warn_of_map(table);
     TableIterator::new(links.into_iter().map(|Link { table, entry, .. }| {
         (

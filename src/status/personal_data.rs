@@ -5,7 +5,7 @@
 use super::check::Inspection;
 use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::fix::Fix;
-use crate::engines::person::erasure::indexes::missing_indexes;
+use crate::engines::person::checks::indexes::missing_indexes;
 use crate::engines::person::questions::questionnaire;
 
 /// Returns one warning for each table of people whose map needs decisions by the owner, such as

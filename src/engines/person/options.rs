@@ -1,8 +1,9 @@
 //! Defines the options `is_actor` and `deleted_if` of a table of people. The modules `actors` and
 //! `marks` of `erasure` implement them.
 
-use super::erasure::{actor_choice, marks};
+use super::checks::actor_choice;
 use super::spec::{DELETED_IF, IS_ACTOR, People};
+use super::starts::marks;
 use crate::attachment::options::OptionDefinition;
 use crate::attachment::store;
 use pgrx::pg_sys::Oid;

@@ -179,7 +179,9 @@ fn drop_objects(schema: &str, own: &SchemaDescription, stays: &SchemaDescription
         }
 
         kept_tables::drop_options(schema, own);
-        engines::person::map::migrations::unwatched(|| kept_tables::drop_calls(own, &ours));
+        engines::person::declarations::migrations::unwatched(|| {
+            kept_tables::drop_calls(own, &ours)
+        });
 
         // A function may return the row type of a view or table, and may itself be called by a view
         // or a default. No single order works, so try to drop the remaining functions after each

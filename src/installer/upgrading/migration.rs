@@ -14,7 +14,7 @@
 //! tables of `current_user` that still have the earlier format.
 
 use super::catch_up;
-use crate::engines::benchmark::compat::missed_withdrawals;
+use crate::engines::benchmark::changes::missed_withdrawals;
 use crate::installer::apply::statements::callable;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, describe};
 use crate::installer::compare::kind::ObjectKind;

@@ -124,7 +124,7 @@ impl Upgrade {
         // To notice dropped columns, event triggers would list all columns with personal data
         // before and after an ALTER TABLE, while our locks block requests. Disable that, since an
         // upgrade drops no column other than a generated one.
-        engines::person::map::migrations::unwatched(|| self.apply());
+        engines::person::declarations::migrations::unwatched(|| self.apply());
         if let Some(module_run) = module_run {
             module_run.end(RunOutcome::Finished);
         }

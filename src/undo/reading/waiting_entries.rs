@@ -13,7 +13,7 @@ use crate::engines::audit::Operation;
 use crate::engines::audit::layout::EntryLayout;
 use crate::engines::audit::scope::table_index_of_entry;
 use crate::engines::audit::waiting::{self, WaitingPerson};
-use crate::engines::person::erasure::preview;
+use crate::engines::person::starts::preview;
 use crate::error::{self, undo as errors};
 use crate::pg::query::Snapshot;
 use crate::undo::planning::target::UndoTarget;

@@ -13,7 +13,7 @@ use crate::attachment::store::{self, Attachment};
 use crate::attachment::trigger;
 use crate::engines;
 use crate::engines::audit::{Operation, TEXT_SETTINGS};
-use crate::engines::person::erasure::marks;
+use crate::engines::person::starts::marks;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::context::with_settings;

@@ -8,11 +8,11 @@
 
 use super::totals::Published;
 use super::truth::{self, Truths};
+use crate::engines::benchmark::arithmetic::statistics::Histogram;
 use crate::engines::benchmark::changes::hidden;
-use crate::engines::benchmark::name::{BenchmarkName, fill_placeholder};
-use crate::engines::benchmark::options;
+use crate::engines::benchmark::objects::name::{BenchmarkName, fill_placeholder};
+use crate::engines::benchmark::objects::options;
 use crate::engines::benchmark::reading::read::PublishedBenchmark;
-use crate::engines::benchmark::reading::statistics::Histogram;
 use crate::error::benchmark as errors;
 use crate::pg::query::{self, Record};
 use pgrx::pg_sys::panic::ErrorReport;

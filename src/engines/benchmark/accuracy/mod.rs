@@ -13,10 +13,10 @@ pub mod totals;
 mod truth;
 
 use super::brackets;
-use super::name::BenchmarkName;
-use super::options;
+use super::objects::name::BenchmarkName;
+use super::objects::options;
+use super::objects::triggers;
 use super::reading::read::{self, PublishedBenchmark};
-use super::setup::triggers;
 use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::fix::Fix;
 use crate::attachment::guard;

@@ -4,8 +4,8 @@
 //! is the fewest people that a statistic may describe.
 
 use super::truth::Truth;
-use crate::engines::benchmark::publish::distribution;
-use crate::engines::benchmark::reading::statistics::{Histogram, Rules};
+use crate::engines::benchmark::arithmetic::distribution;
+use crate::engines::benchmark::arithmetic::statistics::{Histogram, Rules};
 
 /// Returns the error of a published average, to compare with the option `max_error`. It is the
 /// difference from the true average, divided by the mean absolute value or by 100 steps, whichever

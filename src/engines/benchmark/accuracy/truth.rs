@@ -5,10 +5,11 @@
 //! such as a survey question, has separate statistics. The *range* is the optional `minimum` and
 //! `maximum`; the benchmark ignores rows outside it.
 
-use crate::engines::benchmark::name::{SOURCE, collect_rows};
+use crate::engines::benchmark::arithmetic::statistics::Histogram;
+use crate::engines::benchmark::objects::anonymous;
+use crate::engines::benchmark::objects::name::{SOURCE, collect_rows};
 use crate::engines::benchmark::reading::read::{LabelTexts, PublishedBenchmark};
-use crate::engines::benchmark::reading::statistics::Histogram;
-use crate::engines::benchmark::setup::{anonymous, views};
+use crate::engines::benchmark::setup::views;
 use crate::pg::limited::{MemoryGrowth, require_free_memory};
 use crate::pg::query::{self, Record};
 use crate::pg::transaction::rewrite;

@@ -6,7 +6,7 @@
 use super::existing;
 use crate::attachment::feature::{ColumnTexts, ConsentRule};
 use crate::attachment::table::Table;
-use crate::engines::benchmark::person_id::IdColumn;
+use crate::engines::benchmark::objects::person_id::IdColumn;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Uncached};

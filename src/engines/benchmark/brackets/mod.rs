@@ -2,7 +2,7 @@
 //! only on each person's *bracket*, such as a salary from 40,000 to 50,000. A reader who compares
 //! them can learn that bracket, but nothing more exact. There are no triggers and no stored values.
 //!
-//! [`create`] checks the arguments, with the help of [`edges`], and fills in `people.sql` and
+//! `calls::bracket_view` checks the arguments, with the help of [`edges`], and fills in
 //! `view.sql`. [`existing`] finds the views again, and [`consent`] lets an undo check their
 //! consents. [`rules`] and [`migrations`] keep a view from reading a table or column that a
 //! migration has replaced.
@@ -12,12 +12,11 @@
 //! switch. Both kinds share the SQL of [`statistics_query`].
 
 pub mod consent;
-pub mod create;
-mod edges;
+pub mod edges;
 pub mod existing;
 pub mod migrations;
 pub mod option;
 pub mod rules;
 pub mod source;
-mod statistics_query;
+pub mod statistics_query;
 pub mod unread;

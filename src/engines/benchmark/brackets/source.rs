@@ -5,10 +5,10 @@
 
 use super::edges::Edges;
 use super::statistics_query::{IS_FAR, STATISTICS, StatisticsQuery};
-use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
+use crate::engines::benchmark::objects::anonymous;
+use crate::engines::benchmark::objects::name::{BenchmarkName, SOURCE};
+use crate::engines::benchmark::objects::person_id::IdType;
 use crate::engines::benchmark::over_view::failure;
-use crate::engines::benchmark::person_id::IdType;
-use crate::engines::benchmark::setup::anonymous;
 use crate::error::{self, brackets as errors};
 use crate::pg::context::with_settings;
 use crate::pg::query::{self, Record, Snapshot};

@@ -2,7 +2,7 @@
 //! blocks were never published, so a migration that goes on to set the option `brackets` need not
 //! start a cooldown.
 
-use crate::engines::benchmark::name::BenchmarkName;
+use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::pg::transaction::rollback::{self, Forget};
 use pgrx::pg_sys::{Oid, SubTransactionId};
 use std::cell::RefCell;

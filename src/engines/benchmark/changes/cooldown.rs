@@ -4,10 +4,10 @@
 //! members of a suppressed block are excluded for a *cooldown* of 30 days. `<name>_memory` stores
 //! the cooldowns of people who have no row in `<name>_people`, under a salted hash of the id.
 
-use crate::engines::benchmark::compat::Layout;
-use crate::engines::benchmark::name::BenchmarkName;
-use crate::engines::benchmark::publish::statements as sql;
-use crate::engines::benchmark::setup::triggers;
+use crate::engines::benchmark::objects::layout::Layout;
+use crate::engines::benchmark::objects::name::BenchmarkName;
+use crate::engines::benchmark::objects::statements as sql;
+use crate::engines::benchmark::objects::triggers;
 use crate::pg::catalog::{self};
 use crate::pg::query;
 use std::collections::BTreeSet;

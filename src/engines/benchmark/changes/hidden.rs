@@ -7,8 +7,8 @@
 //! several blocks that have k changed members between them. The *range* is the benchmark's optional
 //! `minimum` and `maximum`.
 
-use crate::engines::benchmark::compat::Layout;
-use crate::engines::benchmark::name::{BenchmarkName, fill_placeholder};
+use crate::engines::benchmark::objects::layout::Layout;
+use crate::engines::benchmark::objects::name::{BenchmarkName, fill_placeholder};
 
 /// Joins each withdrawal with the person's block. Skips it if the person's published value
 /// (`released`) is among those that the source still has for the person (`kept`).

@@ -6,8 +6,8 @@
 //! them again, because other sessions may have committed changes of the same people since.
 
 use super::recheck::{self, ChangedId, CheckTime};
-use crate::engines::benchmark::name::BenchmarkName;
-use crate::engines::benchmark::person_id::PersonId;
+use crate::engines::benchmark::objects::name::BenchmarkName;
+use crate::engines::benchmark::objects::person_id::PersonId;
 use crate::pg::limited::{self, MemoryGrowth};
 use crate::pg::transaction::deferred::{self, Stage};
 use crate::pg::transaction::rollback::{self, Forget};

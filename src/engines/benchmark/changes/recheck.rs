@@ -6,9 +6,11 @@
 //! *label* is the dimension values that they share, with NULL for any value.
 
 use super::{hidden, queue};
-use crate::engines::benchmark::name::{BenchmarkName, SOURCE, fill_placeholder, with_settings};
+use crate::engines::benchmark::objects::name::{
+    BenchmarkName, SOURCE, fill_placeholder, with_settings,
+};
+use crate::engines::benchmark::objects::person_id::{IdColumn, IdType, PersonId};
 use crate::engines::benchmark::over_view::failure;
-use crate::engines::benchmark::person_id::{IdColumn, IdType, PersonId};
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::quote_ident;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};

@@ -4,9 +4,9 @@
 use super::pending;
 use super::recheck::{ChangedId, LinkColumns};
 use crate::attachment::table::Table;
-use crate::engines::benchmark::consent::ConsentRelation;
-use crate::engines::benchmark::name::BenchmarkName;
-use crate::engines::benchmark::person_id::IdType;
+use crate::engines::benchmark::objects::consent::ConsentRelation;
+use crate::engines::benchmark::objects::name::BenchmarkName;
+use crate::engines::benchmark::objects::person_id::IdType;
 use crate::engines::benchmark::spec::{Link, Tie};
 use crate::pg::catalog::{self, columns, lookup};
 use crate::pg::rows::row::{StoredColumn, TriggerTuple, is_same};

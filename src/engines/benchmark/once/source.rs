@@ -3,10 +3,10 @@
 //! statistics.
 
 use super::partition::Respondent;
-use crate::engines::benchmark::publish::labels::Label;
-use crate::engines::benchmark::reading::statistics::round_finely;
-use crate::engines::benchmark::series;
+use crate::engines::benchmark::arithmetic::labels::Label;
+use crate::engines::benchmark::arithmetic::statistics::round_finely;
 use crate::engines::benchmark::setup::measure::{self, Measure};
+use crate::engines::benchmark::setup::series;
 use crate::engines::benchmark::setup::source::SourceColumns;
 use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::quote_ident;

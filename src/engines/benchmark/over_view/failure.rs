@@ -6,7 +6,7 @@
 //! whose `kept` is NaN, which distinguishes it from the row of a TRUNCATE.
 
 use super::PersonView;
-use crate::engines::benchmark::name::BenchmarkName;
+use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::error::benchmark as errors;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::{self, attempt, sql_error_code};

@@ -4,7 +4,7 @@
 
 use crate::attachment::feature::ColumnTexts;
 use crate::attachment::table::Table;
-use crate::engines::benchmark::person_id::IdColumn;
+use crate::engines::benchmark::objects::person_id::IdColumn;
 use crate::engines::benchmark::spec::{Link, Tie};
 use crate::error;
 use crate::pg::catalog::quote_ident;

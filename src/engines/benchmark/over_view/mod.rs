@@ -10,14 +10,12 @@
 //! 2. The triggers only collect ids. [`super::changes::recheck`] reads the view for those people
 //!    when the transaction commits.
 //! 3. [`failure`] hides the benchmark while the view raises errors.
-//! 4. [`migrations`] repeats the analysis after DDL, [`checks`] reports to `status()`, and
-//!    [`logged_rows`] tells an undo whose consent a row affects.
+//! 4. `calls::view_migrations` repeats the analysis after DDL, `setup::view_checks` reports to
+//!    `status()`, and [`logged_rows`] tells an undo whose consent a row affects.
 
-pub mod checks;
 mod effects;
 pub mod failure;
 pub mod logged_rows;
-pub mod migrations;
 mod person_view;
 pub mod plan;
 mod ties;

@@ -2,7 +2,7 @@
 //! `<name>_consents`. They follow renames and survive dumps.
 
 use crate::attachment::table::Table;
-use crate::engines::benchmark::name::BenchmarkName;
+use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::{lookup, quote_ident};
 use crate::pg::query;

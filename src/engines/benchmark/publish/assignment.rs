@@ -6,9 +6,9 @@
 //! their members' values, for example because nearly all are equal.
 
 use super::blocks::{Blocks, Series};
-use super::distribution::{self, BucketedValue};
-use crate::engines::benchmark::compat::Layout;
-use crate::engines::benchmark::person_id::PersonId;
+use crate::engines::benchmark::arithmetic::distribution::{self, BucketedValue};
+use crate::engines::benchmark::objects::layout::Layout;
+use crate::engines::benchmark::objects::person_id::PersonId;
 use crate::pg::direct::bulk_insert::insert_all;
 use crate::pg::query::Record;
 use crate::pg::rows::{self, typed_datum};

@@ -7,10 +7,10 @@
 //! of all people have. Each *series*, such as a survey question, has separate statistics. The
 //! *range* is the benchmark's optional `minimum` and `maximum`.
 
-use super::distribution::{self, BucketedValue};
-use super::statements as sql;
-use crate::engines::benchmark::name::BenchmarkName;
-use crate::engines::benchmark::person_id::IdType;
+use crate::engines::benchmark::arithmetic::distribution::{self, BucketedValue};
+use crate::engines::benchmark::objects::name::BenchmarkName;
+use crate::engines::benchmark::objects::person_id::IdType;
+use crate::engines::benchmark::objects::statements as sql;
 use crate::pg::query::Record;
 use pgrx::datum::DatumWithOid;
 use rustc_hash::FxHashMap;

@@ -8,9 +8,9 @@
 
 use super::blocks::Blocks;
 use super::scan::{self, OutsideRange};
-use crate::engines::benchmark::name::{BenchmarkName, fill_placeholder};
-use crate::engines::benchmark::person_id::{IdType, PersonId};
-use crate::engines::benchmark::setup::anonymous;
+use crate::engines::benchmark::objects::anonymous;
+use crate::engines::benchmark::objects::name::{BenchmarkName, fill_placeholder};
+use crate::engines::benchmark::objects::person_id::{IdType, PersonId};
 use crate::pg::query::{self, Record};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use std::hash::{BuildHasher, RandomState};

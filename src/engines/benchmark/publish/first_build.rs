@@ -7,10 +7,10 @@
 
 use super::assignment::{BLOCK_COLUMNS, BlockAssigner, Candidate, array, block_row};
 use super::blocks::Blocks;
-use super::distribution::{self, BucketedValue};
 use super::scan::SourceScan;
-use crate::engines::benchmark::person_id::PersonId;
-use crate::engines::benchmark::reading::statistics::Histogram;
+use crate::engines::benchmark::arithmetic::distribution::{self, BucketedValue};
+use crate::engines::benchmark::arithmetic::statistics::Histogram;
+use crate::engines::benchmark::objects::person_id::PersonId;
 use crate::engines::benchmark::setup::views;
 use crate::pg::direct::bulk_insert;
 use crate::pg::limited::in_scratch_memory;

@@ -17,9 +17,9 @@
 //! benchmark's optional `minimum` and `maximum`.
 
 use super::blocks::{Blocks, Series, buckets, values};
-use super::distribution::{self, BucketedValue};
-use crate::engines::benchmark::compat::{Layout, NONE_DUE};
-use crate::engines::benchmark::name::fill_placeholder;
+use crate::engines::benchmark::arithmetic::distribution::{self, BucketedValue};
+use crate::engines::benchmark::objects::layout::{Layout, NONE_DUE};
+use crate::engines::benchmark::objects::name::fill_placeholder;
 use crate::pg::query::Record;
 use std::iter::repeat_n;
 

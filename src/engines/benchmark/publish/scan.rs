@@ -10,9 +10,10 @@
 //! `minimum` and `maximum`.
 
 use super::blocks::{Blocks, Series};
-use crate::engines::benchmark::name::{BYTES_PER_PERSON, BenchmarkName, fill_placeholder};
-use crate::engines::benchmark::person_id::PersonId;
-use crate::engines::benchmark::setup::{anonymous, views};
+use crate::engines::benchmark::objects::anonymous;
+use crate::engines::benchmark::objects::name::{BYTES_PER_PERSON, BenchmarkName, fill_placeholder};
+use crate::engines::benchmark::objects::person_id::PersonId;
+use crate::engines::benchmark::setup::views;
 use crate::pg::context::with_settings;
 use crate::pg::limited::MemoryGrowth;
 use crate::pg::query::{self, Record};

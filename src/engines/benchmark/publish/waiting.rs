@@ -1,5 +1,5 @@
 //! Assigns the *waiting* people, who have no block and are in no cooldown, to new blocks: first
-//! within their own combinations, then under the wider labels that [`super::labels`] chooses.
+//! within their own combinations, then under the wider labels that [`crate::engines::benchmark::arithmetic::labels`] chooses.
 //!
 //! A *block* is a fixed set of at least k people who are published and suppressed together. A
 //! *combination* is a person's values in all dimensions, such as `{Oslo,nurse}`. A block's *label*
@@ -10,9 +10,9 @@
 
 use super::assignment::{BlockAssigner, Candidate, array};
 use super::blocks::{Blocks, Series};
-use super::distribution::{self, BucketedValue};
-use super::labels::{Census, Label, Waiting};
-use crate::engines::benchmark::name::collect_rows;
+use crate::engines::benchmark::arithmetic::distribution::{self, BucketedValue};
+use crate::engines::benchmark::arithmetic::labels::{Census, Label, Waiting};
+use crate::engines::benchmark::objects::name::collect_rows;
 use crate::pg::query::Record;
 use rustc_hash::FxHashMap;
 use std::collections::BTreeMap;

@@ -1,7 +1,7 @@
 //! The aggregates `k_anonymous_count`, `k_anonymous_avg` and `k_anonymous_percentile`. They work in
 //! any query, use one value per person, and return NULL for fewer than k people.
 
-use super::statistics::windows;
+use crate::engines::benchmark::arithmetic::statistics::windows;
 use crate::error::{self, required};
 use crate::pg::aggregate::{state, with_state};
 use crate::pg::allocator;

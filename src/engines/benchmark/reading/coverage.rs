@@ -6,8 +6,8 @@
 //! blocks *fails* if their values would be too equal, or one or two would dominate.
 
 use super::read::{GroupStatistics, HiddenReason, LabelTexts, PublishedBenchmark, as_reader};
-use crate::engines::benchmark::publish::distribution::{self, BucketedValue};
-use crate::engines::benchmark::publish::labels::least_for_total;
+use crate::engines::benchmark::arithmetic::distribution::{self, BucketedValue};
+use crate::engines::benchmark::arithmetic::labels::least_for_total;
 use crate::pg::catalog;
 use crate::pg::query::{self, Record};
 use pgrx::prelude::*;

@@ -1,11 +1,10 @@
-//! Computes what readers see. [`read`] adds up the published values of each group, and
-//! [`statistics`] derives rounded averages and quantiles from them. [`coverage`] explains missing
-//! groups, and [`position`] ranks the caller within a group. [`aggregate`] has the `k_anonymous_*`
-//! aggregates, which work without a benchmark. [`states`] counts people for the owner.
+//! Computes what readers see. [`read`] adds up the published values of each group. [`coverage`]
+//! explains missing groups, and [`position`] ranks the caller within a group. [`aggregate`] has the
+//! `k_anonymous_*` aggregates, which work without a benchmark. [`states`] counts people for the
+//! owner.
 
 pub mod aggregate;
 pub mod coverage;
 pub mod position;
 pub mod read;
 pub mod states;
-pub mod statistics;

@@ -5,7 +5,7 @@
 //! (`released`), which is replaced only when at least k people have changed.
 
 use super::read::{GroupStatistics, LabelTexts, as_reader};
-use super::statistics::round;
+use crate::engines::benchmark::arithmetic::statistics::round;
 use crate::pg::query::Record;
 use pgrx::JsonB;
 use std::cell::LazyCell;

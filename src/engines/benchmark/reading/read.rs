@@ -8,17 +8,19 @@
 //! *hide* a block, which is then subtracted. Each *series*, such as a survey question, has separate
 //! statistics.
 
-use super::statistics::{Histogram, QUANTILES, Rules, round};
+use crate::engines::benchmark::arithmetic::statistics::{Histogram, QUANTILES, Rules, round};
 use crate::engines::benchmark::brackets::{
     self,
     source::{BracketGroup, SourceBrackets},
 };
 use crate::engines::benchmark::changes::{hidden, pending};
-use crate::engines::benchmark::compat::Layout;
-use crate::engines::benchmark::name::BenchmarkName;
-use crate::engines::benchmark::person_id::IdType;
-use crate::engines::benchmark::setup::{definition, triggers};
-use crate::engines::benchmark::{options, series};
+use crate::engines::benchmark::objects::layout::Layout;
+use crate::engines::benchmark::objects::name::BenchmarkName;
+use crate::engines::benchmark::objects::options;
+use crate::engines::benchmark::objects::person_id::IdType;
+use crate::engines::benchmark::objects::triggers;
+use crate::engines::benchmark::setup::definition;
+use crate::engines::benchmark::setup::series;
 use crate::pg::query::{self, Record};
 use crate::pg::{catalog, owner_rights, transaction};
 use crate::{error, settings};

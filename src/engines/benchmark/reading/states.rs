@@ -2,7 +2,7 @@
 //! *block* is a fixed set of at least k people who are published and suppressed together.
 
 use super::read::PublishedBenchmark;
-use crate::engines::benchmark::name::BenchmarkName;
+use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::pg::query::Record;
 
 /// The histograms count the members of blocks, and a partial index finds the other people. So this

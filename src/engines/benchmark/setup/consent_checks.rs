@@ -2,9 +2,9 @@
 //! table without the benchmark's triggers, or none at all. An *answer* is a row of the consent
 //! table or view, with a yes or a no in `enabled`.
 
-use super::triggers;
-use crate::engines::benchmark::consent::ConsentRelation;
-use crate::engines::benchmark::name::BenchmarkName;
+use crate::engines::benchmark::objects::consent::ConsentRelation;
+use crate::engines::benchmark::objects::name::BenchmarkName;
+use crate::engines::benchmark::objects::triggers;
 use crate::error::benchmark as errors;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{columns, constraints, quote_ident};

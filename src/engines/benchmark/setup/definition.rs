@@ -4,12 +4,12 @@
 //! A *block* is a fixed set of at least k people who are published and suppressed together. Each
 //! *series*, such as a survey question, has separate statistics.
 
-use super::triggers::CreatePurpose;
+use super::series;
+use crate::engines::benchmark::arithmetic::statistics;
 use crate::engines::benchmark::changes::cooldown;
-use crate::engines::benchmark::name::{BenchmarkName, fill_placeholder};
-use crate::engines::benchmark::person_id::IdType;
-use crate::engines::benchmark::reading::statistics;
-use crate::engines::benchmark::series;
+use crate::engines::benchmark::objects::name::{BenchmarkName, fill_placeholder};
+use crate::engines::benchmark::objects::person_id::IdType;
+use crate::engines::benchmark::objects::triggers::CreatePurpose;
 use crate::engines::benchmark::spec::Tie;
 use crate::error;
 use crate::pg::catalog::{self};

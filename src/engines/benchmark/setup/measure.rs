@@ -1,9 +1,10 @@
-//! Checks the arguments and types that `benchmark_table` and `benchmark_once` have in common.
+//! Checks the arguments and types that the calls which create or publish a benchmark have in common.
 
-use super::create::{check_grouping, check_range, refuse};
-use crate::engines::benchmark::reading::statistics;
+use crate::engines::benchmark::arithmetic::labels::MOST_DIMENSIONS;
+use crate::engines::benchmark::arithmetic::statistics;
 use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::{self, types::PgType};
+use crate::settings;
 use pgrx::pg_sys::{BOOLOID, FLOAT8OID, INT2OID, INT4OID, INT8OID, Oid};
 
 /// The limits for values if the user gives no `minimum` and `maximum`. Sums of larger values could
@@ -90,5 +91,32 @@ pub fn require_boolean_consent(type_oid: Oid) {
     if catalog::base_type(type_oid) != BOOLOID {
         let found = catalog::short_type_name(type_oid, -1);
         error::raise(errors::consent_is_no_boolean(&found));
+    }
+}
+
+pub fn refuse(argument: &str, value: &dyn ToString, wanted: &str) -> ! {
+    let value = value.to_string();
+    error::raise(errors::bad_argument(argument, &value, wanted))
+}
+
+pub fn check_grouping(dimensions: &[String], k: i32) {
+    let min_k = settings::min_k();
+    if k < min_k {
+        error::raise(errors::below_min_k(k, min_k));
+    }
+    if dimensions.len() > MOST_DIMENSIONS {
+        refuse("dimensions", &dimensions.join(", "), "at most 4 dimensions");
+    }
+}
+
+pub fn check_range(minimum: Option<f64>, maximum: Option<f64>) {
+    match (minimum, maximum) {
+        (None, None) => {}
+        (Some(minimum), Some(maximum)) if minimum < maximum => {}
+        (minimum, _) => {
+            let value = minimum.map_or("NULL".to_owned(), |minimum| minimum.to_string());
+            let wanted = "both minimum and maximum, the smaller first, or neither";
+            refuse("minimum", &value, wanted);
+        }
     }
 }

@@ -1,23 +1,20 @@
-//! Checks the definition of a benchmark, and creates its tables, views and triggers.
+//! Checks the definition of a benchmark, and creates its views. `calls::create` runs these steps.
 //!
-//! [`create`] runs the steps. [`source`], [`measure`], [`search_path`] and [`tenant`] refuse
-//! unusable arguments. `tables.sql`, [`triggers`] and [`views`] create the objects, and
-//! [`definition`] stores the arguments.
+//! [`source`], [`measure`] and [`search_path`] refuse unusable arguments. [`views`] creates the
+//! views, [`series`] adapts the tables to a source with series, and [`definition`] stores the
+//! arguments.
 //!
-//! Later, [`checks`], [`consent_checks`] and [`overlap`] report doubtful set-ups to `status()`. A
-//! refresh asks [`unwatched`] whether it can rely on the triggers, and [`anonymous`] which accounts
-//! to exclude.
+//! Later, [`checks`], [`consent_checks`], [`view_checks`] and [`overlap`] report doubtful set-ups to
+//! `status()`. A refresh asks [`unwatched`] whether it can rely on the triggers.
 
-pub mod anonymous;
 pub mod checks;
 mod consent_checks;
-pub mod create;
 pub mod definition;
 pub mod measure;
 pub mod overlap;
 pub mod search_path;
+pub mod series;
 pub mod source;
-pub mod tenant;
-pub mod triggers;
 pub mod unwatched;
+pub mod view_checks;
 pub mod views;

@@ -1,10 +1,10 @@
 //! Finds benchmarks and bracket views of one owner that compute their value from the same column,
 //! such as `users.salary`. The difference between two of them can reveal a person's value.
 
-use super::triggers;
 use crate::attachment::{finding::Finding, fix::Fix, guard, table::Table};
 use crate::engines::benchmark::brackets::existing;
-use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
+use crate::engines::benchmark::objects::name::{BenchmarkName, SOURCE};
+use crate::engines::benchmark::objects::triggers;
 use crate::error;
 use crate::pg::catalog::{self, columns, defaults, lookup};
 use crate::pg::trees::column_origin::{self, ColumnOrigin};

@@ -3,7 +3,7 @@
 //! `pg_catalog, pg_temp`, so such a function would make the application's writes fail. The check
 //! reads only one row of each, so it can miss the function, as when the tables are empty.
 
-use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
+use crate::engines::benchmark::objects::name::{BenchmarkName, SOURCE};
 use crate::error;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::{rewrite, subtransaction};

@@ -1,7 +1,7 @@
 //! Checks the columns of the query that `create_benchmark()` or `benchmark_once()` gets as
 //! `source`. It must return three fixed columns, and the columns to group by, such as `city`.
 
-use crate::engines::benchmark::series;
+use super::series;
 use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::{lookup::RelationName, quote_ident, types::PgType};
 use crate::pg::query::{self, Unpinned};

@@ -2,8 +2,8 @@
 //! triggers, as when it joins a table `teams` that `watch` omits. Such a source is read in full
 //! once a day, and before each monthly regrouping.
 
-use super::triggers;
-use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
+use crate::engines::benchmark::objects::name::{BenchmarkName, SOURCE};
+use crate::engines::benchmark::objects::triggers;
 use crate::pg::query::Record;
 use crate::pg::trees::clock;
 use pgrx::pg_sys::Oid;

@@ -14,12 +14,12 @@ use crate::pg::transaction::advisory_lock::{self, LockTarget};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::{self, Oid};
 
-pub(super) fn is_actor(people: Oid) -> bool {
+pub fn is_actor(people: Oid) -> bool {
     options::stored(people, IS_ACTOR).as_deref() == Some("on")
 }
 
 /// The tables of people that have `is_actor`.
-pub struct ActorTables(pub(super) Vec<Declared>);
+pub struct ActorTables(pub Vec<Declared>);
 
 impl ActorTables {
     pub fn read() -> ActorTables {
@@ -79,7 +79,7 @@ impl ActorTables {
     }
 
     /// Returns the other tables in which one of the ids of `people` can exist too.
-    pub(super) fn with_similar_ids(&self, people: &Declared) -> impl Iterator<Item = &Declared> {
+    pub fn with_similar_ids(&self, people: &Declared) -> impl Iterator<Item = &Declared> {
         self.0.iter().filter(|other| {
             other.table.oid != people.table.oid && ![people.id, other.id].contains(&Some(Id::Uuid))
         })

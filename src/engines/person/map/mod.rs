@@ -1,31 +1,29 @@
 //! Reads and changes the personal data map, which is a list of links. A `link` is a column that
 //! references a person, directly or through parent rows.
 //!
-//! `declare` and `people` store an owner's declarations, and `defaults` derives the other links
-//! from the `foreign_keys`. A link's `case` decides which log entries are erased. `migrations`
-//! detects DDL that removes a link, and `former` stores the removed links, which older entries
-//! still need. `search` finds a person's rows by following the links from parents to children.
+//! An owner declares some links, and `defaults` derives the others from the `foreign_keys`. A
+//! link's `case` decides which log entries are erased. `former` stores the links that a migration
+//! has removed, which older entries still need.
+//! `search` finds a person's rows by following the links from parents to children.
 //! `personal_columns` decides which values are erased from the log although their row stays.
 
 pub mod case;
 pub mod column_names;
-pub mod declare;
 pub mod defaults;
 pub mod foreign_keys;
 pub mod former;
 pub mod link;
-pub mod migrations;
-pub mod people;
 pub mod personal_columns;
 pub mod search;
 
 use self::defaults::OptionalKeys;
 use self::foreign_keys::{ColumnRef, ForeignKeys};
 use self::link::Link;
-use super::spec::{Entry, Holds, People};
+use super::spec::{Entry, Holds, People, Role};
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
-use crate::attachment::{argument, check, store, trigger};
+use crate::attachment::{argument, check, module_script, store, trigger};
+use crate::error::{self, person as errors};
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{self};
 use crate::pg::context::with_standard_sql;
@@ -234,4 +232,48 @@ fn free_name(table: pg_sys::Oid, key: &str) -> String {
         name = format!("{stem}_{number}");
     }
     name
+}
+
+/// Resolves the declared column's parent table and tables of people. For `holds => 'owned'` on
+/// `orders.address_id`, returns the reverse link, `addresses.id`, by which an export reads
+/// addresses.
+pub fn link_of(table: pg_sys::Oid, entry: &Entry) -> Link {
+    // The installation scripts of modules declare only columns that lead to `auth.users`. So skip
+    // the tables of `declare_people`, which would require reading every foreign key in the
+    // database.
+    let people = if module_script::is_running() {
+        Vec::new()
+    } else {
+        defaults::declared()
+    };
+    let keys = if people.is_empty() {
+        ForeignKeys::of_table(table)
+    } else {
+        ForeignKeys::read()
+    };
+    let mut link = Link::new(Table::existing(table), entry.clone(), &keys);
+
+    if entry.holds == Holds::Owned {
+        if entry.condition.is_some() || !entry.columns_with(Role::Excluded).is_empty() {
+            error::raise(errors::owned_takes_whole_rows());
+        }
+        let is_no_person = |owned: &Link| people.iter().all(|one| one.table.oid != owned.table.oid);
+        let needed = "a foreign key to a table other than one of people";
+        let refuse = || {
+            error::raise(errors::unfit_column(
+                &link.table.name.to_string(),
+                &link.column.name,
+                needed,
+            ))
+        };
+        return link
+            .to_owned_rows(&keys)
+            .filter(is_no_person)
+            .unwrap_or_else(refuse);
+    }
+
+    if !people.is_empty() {
+        defaults::assign_people(std::slice::from_mut(&mut link), &people, &keys);
+    }
+    link
 }

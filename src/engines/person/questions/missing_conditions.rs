@@ -9,8 +9,8 @@ use crate::attachment::fix::Fix;
 use crate::attachment::table::Table;
 use crate::attachment::{guard, store};
 use crate::engines::person::map::column_names::{is_type_of, refers_to};
-use crate::engines::person::map::declare::link_of;
 use crate::engines::person::map::link::Link;
+use crate::engines::person::map::link_of;
 use crate::engines::person::spec::{Entry, Holds, Id};
 use crate::pg::catalog::{self, columns, quote_ident};
 use crate::state::module_tables;
@@ -19,7 +19,7 @@ use crate::text::table_name::spells_table;
 use pgrx::pg_sys::Oid;
 
 /// Returns the condition that a column without a foreign key lacks, if it has a type column.
-pub(super) fn needed_by(link: &Link) -> Option<String> {
+pub fn needed_by(link: &Link) -> Option<String> {
     type_condition(link, &confusable_tables(link))
 }
 

@@ -259,7 +259,7 @@ pub(super) fn dismissal(table: &Table, column: &str) -> String {
 
 /// Returns `Nobody`, except for the first primary key column, where that would make the map ignore
 /// the whole table.
-pub(super) fn holds_of_dismissal(table: &Table, column: &str) -> Holds {
+pub fn holds_of_dismissal(table: &Table, column: &str) -> Holds {
     match table.primary_key().first() {
         Some(first) if first == column => Holds::Copy,
         _ => Holds::Nobody,
@@ -268,7 +268,7 @@ pub(super) fn holds_of_dismissal(table: &Table, column: &str) -> Holds {
 
 /// If the link is a polymorphic key such as `owner_id`, returns the condition that `owner_type`
 /// spells one of the tables `people`. It accepts `AdminUser`, `admin_users` and `Admin::User` alike.
-pub(super) fn type_condition(link: &Link, people: &[Oid]) -> Option<String> {
+pub fn type_condition(link: &Link, people: &[Oid]) -> Option<String> {
     let column = quote_ident(&type_column(&link.table, &link.column.name)?);
     let values = people
         .iter()
@@ -282,7 +282,7 @@ pub(super) fn type_condition(link: &Link, people: &[Oid]) -> Option<String> {
 }
 
 /// Describes the [`type_condition`] by its usual value, as in `owner_type = 'User'`.
-pub(super) fn describe_type_condition(link: &Link) -> Option<String> {
+pub fn describe_type_condition(link: &Link) -> Option<String> {
     let column = quote_ident(&type_column(&link.table, &link.column.name)?);
     link.people
         .iter()

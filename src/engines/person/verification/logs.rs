@@ -5,7 +5,6 @@
 //! A *link* is a column of the personal data map that references a person, directly
 //! (`orders.user_id`) or through parent rows (`items.order_id`).
 
-use super::deleted_together;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::{AuditedTable, Source};
@@ -18,6 +17,7 @@ use crate::engines::person::map::column_names::refers_to;
 use crate::engines::person::map::defaults;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, ValuesByLink};
+use crate::engines::person::questions::deleted_together;
 use crate::engines::person::spec::{Holds, Id};
 use crate::error::person as errors;
 use crate::pg::catalog::lookup::RelationName;

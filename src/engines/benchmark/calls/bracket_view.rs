@@ -1,0 +1,196 @@
+//! Checks the arguments of `create_bracket_view()`, and creates or replaces the view.
+//!
+//! A reader receives the errors of a view, and a failed cast such as `note::integer` would quote a
+//! person's value. So the view reads only stored columns and a leakproof consent.
+
+use super::from_table::{self, TableRequest};
+use crate::attachment::table::{Table, TableColumn};
+use crate::attachment::{check, locks::SetupLocks, side_tables};
+use crate::engines::benchmark::brackets::edges::Edges;
+use crate::engines::benchmark::brackets::statistics_query::{
+    IS_FAR, STATISTICS, StatisticsQuery, per_dimension,
+};
+use crate::engines::benchmark::brackets::{existing, rules};
+use crate::engines::benchmark::objects::name::BenchmarkName;
+use crate::engines::benchmark::objects::{anonymous, tenant};
+use crate::engines::benchmark::setup::measure;
+use crate::engines::benchmark::setup::{overlap, views};
+use crate::error::{self, benchmark as errors};
+use crate::pg::catalog::{self, lookup, quote_ident};
+use crate::pg::owner_rights::as_owner;
+use crate::pg::query;
+use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, sql_error_code};
+use crate::text::template::substitute;
+use pgrx::pg_sys::{FLOAT4OID, FLOAT8OID, INT2OID, INT4OID, INT8OID, NUMERICOID};
+use pgrx::{AnyNumeric, Array, PgLogLevel, PgRelation, PgSqlErrorCode};
+
+const STATES: &str =
+    "SELECT state, count(*) FROM (<people>) AS person GROUP BY 1 ORDER BY 2 DESC, 1";
+
+const FORCES_POLICIES: &str =
+    "SELECT relrowsecurity AND relforcerowsecurity FROM pg_class WHERE oid = $1";
+
+struct BracketView {
+    table: Table,
+    query: StatisticsQuery,
+}
+
+/// Creates or replaces the view. Returns the number of people in each state, such as `included`.
+pub fn create(request: TableRequest, edges: Array<AnyNumeric>) -> Vec<(String, i64)> {
+    let given_name = request.name;
+    let view = BracketView::check(request, edges);
+    let name = view.choose_name(given_name);
+
+    as_owner(view.table.owner, || {
+        // Read the table first, because replacing the view blocks its readers.
+        let states = query::rows(&view.query.sql(STATES), &[], |row| {
+            (row.value(1), row.value(2))
+        });
+        let is_inaccurate =
+            view.query.edges.has_wide_bracket || query::is_true(&view.query.sql(IS_FAR), &[]);
+        view.store(&name);
+        rules::store(&Table::existing(name.required("")), &view.table);
+
+        if is_inaccurate {
+            errors::inaccurate_edges(&name.view()).report(PgLogLevel::WARNING);
+        }
+        if query::is_true(FORCES_POLICIES, &[view.table.oid.into()]) {
+            let table = view.table.name.to_string();
+            errors::forced_policies(&name.view(), &table).report(PgLogLevel::WARNING);
+        }
+        overlap::warn_of_bracket_view(&name, view.table.oid);
+        states
+    })
+}
+
+impl BracketView {
+    fn check(request: TableRequest, edges: Array<AnyNumeric>) -> BracketView {
+        if lookup::is_view(request.target)
+            && let Some(view) = lookup::RelationName::of(request.target)
+        {
+            error::raise(error::brackets::target_is_view(&view.to_string()));
+        }
+        let relation = catalog::open(request.target);
+        catalog::require_owner(&relation);
+        check::refuse_citus(&[request.target]);
+        let table = Table::existing(request.target);
+        let Some(value) = find_column(&relation, request.value) else {
+            error::raise(errors::value_is_no_column(request.value, relation.name()));
+        };
+        let grouping = request.grouping;
+        grouping.check(&[&value.name, "contributors", "average", "median"]);
+        let subject = from_table::unique_subject(&relation, request.subject);
+
+        let is_integer = [INT2OID, INT4OID, INT8OID].contains(&value.base_type);
+        // `money` is refused, because its cast depends on the reader's `lc_monetary`.
+        let is_fractional = [FLOAT4OID, FLOAT8OID, NUMERICOID].contains(&value.base_type);
+        if value.is_virtual || !(is_integer || is_fractional) {
+            error::raise(errors::no_stored_number(&value.name, &value.type_name));
+        }
+        let edges = Edges::check(edges, is_integer);
+
+        let consent = from_table::resolve_in_row("consent", request.consent, &relation)
+            .inspect(|consent| measure::require_boolean_consent(consent.type_oid))
+            .filter(|consent| consent.is_leakproof())
+            .unwrap_or_else(|| error::raise(errors::leaky_consent()));
+        let of_consent = lookup::column_names(table.oid, &consent.columns);
+        for name in grouping.dimensions.iter().chain(&of_consent) {
+            if catalog::column(&relation, name).is_virtual() {
+                error::raise(errors::virtual_in_brackets(name));
+            }
+        }
+
+        let id = format!("t.{}", quote_ident(&subject.name));
+        let is_anonymous = as_owner(table.owner, || anonymous::condition(&id, subject.type_oid));
+        let inputs = per_dimension(&grouping.dimensions, "t.<column> AS <key>, ").concat();
+        let parts = [
+            ("<inputs>", inputs.as_str()),
+            ("<id>", &id),
+            ("<value>", &format!("t.{}", quote_ident(&value.name))),
+            ("<consent>", &consent.sql),
+            ("<is_anonymous>", &is_anonymous),
+            ("<inner_edges>", &edges.inner),
+            ("<outer_edges>", &edges.outer),
+            ("<table>", &table.name.to_string()),
+        ];
+        let people = substitute(include_str!("bracket_people.sql"), &parts);
+        let query = StatisticsQuery {
+            people,
+            dimensions: grouping.dimensions,
+            edges,
+            k: grouping.k.into(),
+            band: grouping.k.into(),
+        };
+        BracketView { table, query }
+    }
+
+    /// Qualifies the name, and raises an error if it is taken by another relation, owner or tenant.
+    /// If the table already has a bracket view of that unqualified name, its schema is used.
+    fn choose_name(&self, given: &str) -> BenchmarkName {
+        let (schema, table) = BenchmarkName::parse(given);
+        let is_unqualified = schema.is_none();
+        let mut own = existing::views(Some(&[self.table.oid])).into_iter();
+        let schema = schema
+            .or_else(|| Some(own.find(|view| view.name.relation == table)?.name.schema))
+            .unwrap_or_else(|| side_tables::schema_for(&self.table));
+        let name = BenchmarkName { schema, table };
+        let Some(former) = name.oid("") else {
+            return name;
+        };
+
+        if !existing::views(None).iter().any(|view| view.oid == former) {
+            error::raise(errors::no_bracket_view(&name.view()));
+        }
+        if lookup::owner(former) != Some(self.table.owner) {
+            let table = self.table.name.to_string();
+            error::raise(errors::brackets_of_other_owner(&name.view(), &table));
+        }
+        if is_unqualified {
+            let mut read = tenant::schemas(Some(former), Vec::new());
+            let current = tenant::schemas(None, vec![self.table.oid]);
+            // The views of all tenants read these two schemas.
+            read.retain(|schema| !["auth", "community_core"].contains(&schema.as_str()));
+            tenant::require_same(&name.view(), &read, &current);
+        }
+        name
+    }
+
+    fn store(&self, name: &BenchmarkName) {
+        SetupLocks::default()
+            .block_everybody(name.oid(""))
+            .acquire();
+        let former = name.oid("").and_then(views::view_text);
+
+        let query = self.query.sql(STATISTICS);
+        let view = name.view();
+        let statement = format!("CREATE OR REPLACE VIEW {view} WITH (security_barrier) AS {query}");
+        if let Err(failure) = attempt(|| query::execute_ddl(&statement)) {
+            let code = sql_error_code(&failure);
+            if former.is_some() && code == PgSqlErrorCode::ERRCODE_INVALID_TABLE_DEFINITION {
+                error::raise(errors::other_bracket_columns(&view));
+            }
+            failure.rethrow();
+        }
+
+        // Only planning finds that a dimension's type, such as `xid`, cannot be sorted.
+        query::is_true(&format!("SELECT true FROM {view} LIMIT 0"), &[]);
+
+        match former {
+            None => views::restrict_default_privileges(name.required("")),
+            Some(query) if query.contains(&format!("({})[", self.query.edges.bounds)) => (),
+            Some(_) => errors::changed_edges(&view).report(PgLogLevel::WARNING),
+        }
+    }
+}
+
+/// Finds a column by its exact name, or by a spelling of SQL such as `"baseSalary"` or `SALARY`, as
+/// `benchmark_table()` does. Returns `None` for any other expression.
+fn find_column(relation: &PgRelation, spelling: &str) -> Option<TableColumn> {
+    let resolve = || from_table::resolve_in_row("value", spelling, relation);
+    let expression = attempt_unless_locked(resolve).ok()??;
+    let name = lookup::column_name(relation.oid(), *expression.columns.first()?)?;
+    if expression.sql != format!("t.{}", quote_ident(&name)) {
+        return None;
+    }
+    Table::existing(relation.oid()).column(&name)
+}

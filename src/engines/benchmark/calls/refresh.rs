@@ -1,0 +1,339 @@
+//! Refreshes a benchmark: reads the changed people from its source query, suppresses or renews
+//! their blocks, and forms new blocks.
+//!
+//! A *block* is a fixed set of at least k people who are published and suppressed together. To
+//! *renew* it is to publish its members' current values. The *monthly regrouping* puts people from
+//! groups that are too small into wider ones, such as their city without their job. Each *series*,
+//! such as a survey question, has separate statistics.
+
+use super::brackets_switch;
+use crate::engines::benchmark::accuracy::totals::{self, SourceFacts};
+use crate::engines::benchmark::brackets;
+use crate::engines::benchmark::changes::{hidden, pending, queue};
+use crate::engines::benchmark::objects::anonymous;
+use crate::engines::benchmark::objects::layout::Layout;
+use crate::engines::benchmark::objects::name::{BenchmarkName, collect_rows, fill_placeholder};
+use crate::engines::benchmark::objects::options;
+use crate::engines::benchmark::objects::person_id::PersonId;
+use crate::engines::benchmark::objects::statements as sql;
+use crate::engines::benchmark::over_view::{PersonView, failure};
+use crate::engines::benchmark::publish::blocks::{Blocks, Series};
+use crate::engines::benchmark::publish::scan::{OutsideRange, SourceScan};
+use crate::engines::benchmark::publish::{checksum, first_build, renewal, waiting};
+use crate::engines::benchmark::setup::{checks, definition, unwatched};
+use crate::error;
+use crate::pg::query::{self, Record};
+use pgrx::prelude::*;
+use std::collections::{BTreeMap, BTreeSet};
+
+struct Refresh<'a> {
+    name: &'a BenchmarkName,
+    blocks: Blocks<'a>,
+    dimensions: usize,
+    /// The refresh relies on the triggers' queue instead of reading the whole source, unless `full`
+    /// or a queued NULL overrides that.
+    is_incremental: bool,
+    /// The setting `community_core.min_k` exceeds the benchmark's own k, so existing blocks may be
+    /// too small and must be checked.
+    is_k_raised: bool,
+    /// `<name>_memory` has the row that excludes everybody from new blocks for 30 days, as it does
+    /// after `note_lost_commits()`.
+    is_everybody_in_cooldown: bool,
+    /// This refresh does the monthly regrouping in every series, because it is due or was never
+    /// scheduled.
+    is_monthly: bool,
+}
+
+/// What the triggers have written to `<name>_queue` and `<name>_withdrawn` since the last refresh.
+#[derive(Default)]
+struct Reports {
+    /// The people to read from the source again. `None` means all people.
+    changed: Option<Vec<PersonId>>,
+    /// The reported people, if the refresh reads the whole source although no report asks for it.
+    expected: Option<Vec<PersonId>>,
+    /// The blocks that readers already subtract because of a withdrawal. The refresh suppresses
+    /// them.
+    hidden: Vec<i32>,
+    /// All statistics are hidden because any value may have been deleted, as after a TRUNCATE. The
+    /// refresh then suppresses every block in which a member's rounded value has changed.
+    is_suspended: bool,
+}
+
+/// Refreshes the benchmark. Returns false, with a message, if another session is refreshing it, its
+/// source view was dropped, or the view that `benchmark_table()` got as its target fails.
+pub fn refresh(name: &str, full: bool) -> bool {
+    let name = BenchmarkName::find(name);
+    name.require_owner();
+    if !name.is_complete() {
+        error::benchmark::no_source(&name.view()).report(PgLogLevel::WARNING);
+        return false;
+    }
+
+    name.owner_switch().run(|| {
+        let Some(refresh) = Refresh::begin(&name) else {
+            let name = name.view();
+            notice!("benchmark {name} is being refreshed by another session");
+            return false;
+        };
+        pending::check_before_reading(&name);
+        failure::run_refresh(&name, || {
+            if brackets::option::value(&name).is_some() {
+                brackets_switch::refresh(&name);
+            } else {
+                refresh.run(full);
+            }
+        })
+    })
+}
+
+impl Refresh<'_> {
+    fn begin(name: &BenchmarkName) -> Option<Refresh<'_>> {
+        definition::restore(name);
+        let read = |row: &Record| {
+            let flags = [2, 3, 4, 6].map(|column| row.value::<bool>(column));
+            (row.value::<i32>(1), flags, row.get::<bool>(5))
+        };
+        let (dimensions, flags, is_due) = name.rows(sql::LOCK, &[], read).pop()?;
+        let [
+            is_incremental,
+            is_k_raised,
+            is_everybody_in_cooldown,
+            is_new_day,
+        ] = flags;
+
+        let may_miss_changes = is_incremental
+            && (is_new_day || is_due == Some(true))
+            && unwatched::has_unwatched_input(name);
+        // A NULL `deal_in` means that no regrouping is scheduled yet, so do the first one now.
+        // Tables older than 0.4.0 lack that column and always yield NULL, so they never regroup.
+        let is_first = is_due.is_none() && name.layout() >= Layout::V0_4;
+        Some(Refresh {
+            name,
+            blocks: Blocks::open(name, options::shows_unanimous(name))?,
+            dimensions: dimensions as usize,
+            is_incremental: is_incremental && !is_first && !may_miss_changes,
+            is_k_raised,
+            is_everybody_in_cooldown,
+            is_monthly: is_first || is_due == Some(true),
+        })
+    }
+
+    fn run(self, full: bool) {
+        let name = self.name;
+        let blocks = &self.blocks;
+        queue::flush();
+        let reports = self.take_reports(full);
+        if anonymous::are_excluded(name) {
+            blocks.execute(
+                anonymous::ENQUEUE,
+                &[blocks.id_type.array(reports.changed.as_ref())],
+            );
+        }
+
+        let before = self.sizes();
+        let is_partial = reports.changed.is_some();
+        let mut facts = SourceFacts::from(OutsideRange::Possible);
+        if is_partial {
+            self.apply(&reports, reports.changed.as_ref());
+        } else {
+            facts = self.apply_whole_source(&reports);
+        }
+
+        let mut doubled = self.doubled_since(&before);
+        // A series whose number of people has doubled is regrouped at once, which needs all its
+        // people. The queue may lack some if the source reads a table without our triggers, so read
+        // the whole source first.
+        if is_partial && !doubled.is_empty() && unwatched::has_unwatched_input(name) {
+            facts = self.apply_whole_source(&Reports::default());
+            doubled = self.doubled_since(&before);
+        }
+
+        let has_monthly = self.is_monthly || !doubled.is_empty();
+        let is_monthly = |series: &Series| self.is_monthly || doubled.contains(series);
+        let has_unfit = waiting::assign(blocks, self.dimensions, has_monthly, is_monthly);
+        if name.layout() >= Layout::V0_4 {
+            if has_unfit {
+                renewal::free_members_for_unfit(blocks);
+            }
+            blocks.execute(sql::SCHEDULE, &[self.is_monthly.into()]);
+        }
+
+        blocks.execute(sql::FINISH, &[]);
+        blocks.execute(sql::update_dates(name), &[]);
+        // Comparing the published totals with the true ones can require reading the source. Do it
+        // only if this refresh has read all of it anyway, or has doubled a series, as after an
+        // import.
+        if !is_partial || !doubled.is_empty() {
+            totals::store_verdicts(name, facts);
+        }
+    }
+
+    /// Counts the people of each series, because a series that doubles within one refresh is
+    /// regrouped early. Returns an empty map if this refresh regroups anyway, or if the tables are
+    /// too old for regrouping.
+    fn sizes(&self) -> BTreeMap<Series, i64> {
+        if self.is_monthly || self.name.layout() < Layout::V0_4 {
+            return BTreeMap::new();
+        }
+        let read = |row: &Record| (row.text(1), row.value(2));
+        BTreeMap::from_iter(self.name.rows(sql::SIZES, &[], read))
+    }
+
+    /// Returns the series that are new, or have at least twice as many people as in `before`.
+    fn doubled_since(&self, before: &BTreeMap<Series, i64>) -> BTreeSet<Series> {
+        let mut sizes = self.sizes();
+        sizes.retain(|series, now| *now > 0 && *now >= 2 * before.get(series).unwrap_or(&0));
+        sizes.into_keys().collect()
+    }
+
+    /// Records that among the `changed` people, those in `found` have several groups or several
+    /// latest rows in the source. Sends the client the benchmark's total of such people, unless it
+    /// is 0.
+    fn count_ambiguous(&self, changed: Option<&Vec<PersonId>>, found: &[PersonId]) {
+        let name = self.name;
+        let id_type = self.blocks.id_type;
+        if name.layout() < Layout::V0_4 || (found.is_empty() && checks::ambiguous_people(name) == 0)
+        {
+            return;
+        }
+
+        let arguments = [id_type.array(changed), id_type.array(Some(found))];
+        self.blocks.execute(sql::MARK_AMBIGUOUS, &arguments);
+        let people = checks::ambiguous_people(name);
+        if people > 0 {
+            // Warn only if this refresh has read an ambiguous person. Repeating the warning at
+            // every refresh would fill the server's log.
+            let level = if found.is_empty() {
+                PgLogLevel::NOTICE
+            } else {
+                PgLogLevel::WARNING
+            };
+            error::benchmark::ambiguous_people(&name.view(), &error::benchmark::people(people))
+                .report(level);
+        }
+    }
+
+    fn take_reports(&self, full: bool) -> Reports {
+        let mut changed = Vec::new();
+        let mut hidden = Vec::new();
+        let mut is_suspended = false;
+        let statement = self.name.sql(&hidden::expand(self.name, sql::TAKE_REPORTS));
+        collect_rows(&statement, &[], |row| match row.get(2) {
+            Some(block) => hidden.push(block),
+            None => {
+                changed.push(self.blocks.id_type.read(row));
+                is_suspended |= row.value::<bool>(3);
+            }
+        });
+
+        // A queued NULL stands for all people, and makes `collect` return `None`.
+        let reported: Option<Vec<PersonId>> = changed.into_iter().collect();
+        let (changed, expected) = if self.is_incremental && !full {
+            (reported, None)
+        } else {
+            (None, reported)
+        };
+        Reports {
+            changed,
+            expected,
+            hidden,
+            // Under a view, deleting rows changes a value like any other write.
+            is_suspended: is_suspended && PersonView::of(self.name).is_none(),
+        }
+    }
+
+    /// Reads the whole source without relying on the triggers' queue, and fills an empty benchmark
+    /// or applies the differences. Returns what it has learned for the check of the totals.
+    fn apply_whole_source(&self, reports: &Reports) -> SourceFacts {
+        let has_row = |table| {
+            query::is_true(
+                &self.name.sql(&format!("SELECT EXISTS (TABLE {table})")),
+                &[],
+            )
+        };
+        if has_row("<people>") {
+            if let Some(expected) = &reports.expected
+                && let Some(outside) = checksum::confirm(&self.blocks, expected)
+            {
+                self.apply(reports, Some(expected));
+                return outside.into();
+            }
+
+            let scan = SourceScan::read(&self.blocks);
+            let outside = scan.outside;
+            self.apply(reports, scan.differing_people(&self.blocks).as_ref());
+            return outside.into();
+        }
+
+        if !self.name.has_series() && !has_row("<memory>") {
+            let scan = SourceScan::read(&self.blocks);
+            let outside = scan.outside;
+            if let Some(filled) = first_build::fill(&self.blocks, scan) {
+                self.count_ambiguous(None, &filled.tied);
+                let values = Some(filled.values);
+                return SourceFacts { outside, values };
+            }
+        }
+
+        self.apply(reports, None);
+        OutsideRange::Possible.into()
+    }
+
+    /// Reads the values of `people` from the source, and suppresses or renews their blocks. `None`
+    /// means all people.
+    fn apply(&self, reports: &Reports, people: Option<&Vec<PersonId>>) {
+        let blocks = &self.blocks;
+        let id_type = blocks.id_type;
+        let is_full = reports.changed.is_none();
+        let changed = || id_type.array(people);
+
+        let Some(source_id) = self.name.source_id() else {
+            error::raise(error::benchmark::no_source(&self.name.view()));
+        };
+        let fitting = people.map(|all| all.iter().filter(|id| source_id.fits(id)));
+        let arguments = [changed(), id_type.array(fitting)];
+        let statement = fill_placeholder(sql::READ, "list", &source_id.list_type());
+        let statement = self.name.sql(&anonymous::exclude(self.name, &statement));
+
+        let mut left = Vec::new();
+        let mut touched = Vec::new();
+        let mut ambiguous = Vec::new();
+        collect_rows(&statement, &arguments, |row| {
+            let list = if row.value(3) {
+                &mut ambiguous
+            } else {
+                &mut left
+            };
+            list.extend(id_type.read(row));
+            touched.extend(row.get::<i32>(2));
+        });
+        self.count_ambiguous(reports.changed.as_ref(), &ambiguous);
+
+        blocks.execute(sql::RESTORE_COOLDOWNS, &[changed()]);
+        if self.is_everybody_in_cooldown {
+            let statement = fill_placeholder(sql::RESTORE_COOLDOWNS, "hash", "<everybody>");
+            blocks.execute(&statement, &[changed()]);
+        }
+
+        // To find the blocks that lost a member, it is usually enough to check the people who left
+        // or changed group. After a TRUNCATE (`is_suspended`), a changed value counts as a loss
+        // too.
+        let checks_everybody = people.is_none() || reports.is_suspended;
+        let left = || id_type.array((!checks_everybody).then_some(&left));
+        let mut broken = blocks.execute(sql::BROKEN, &[left(), reports.is_suspended.into()]);
+        if is_full || self.is_k_raised {
+            broken.extend(blocks.execute(sql::TOO_SMALL, &[blocks.k.into()]));
+        }
+        broken.extend(&reports.hidden);
+        blocks.suppress(broken);
+        blocks.execute(sql::DELETE_DEPARTED, &[left()]);
+
+        if is_full {
+            touched = self
+                .name
+                .indexed_rows(sql::OUTDATED_BLOCKS, &[], |row| row.value(1));
+        }
+        renewal::renew(blocks, touched.clone());
+        renewal::suppress_undone(blocks, touched);
+    }
+}

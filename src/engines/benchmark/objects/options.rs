@@ -1,0 +1,61 @@
+//! Reads the options that decide what a benchmark shows. They are stored with its view.
+
+use super::name::BenchmarkName;
+use crate::attachment::options::{self, OptionDefinition};
+
+pub const DEFAULT_MAX_ERROR: f64 = 0.05;
+
+pub const UNANIMOUS: &str = "unanimous";
+
+pub const SHOW: &str = "show";
+
+pub const MIN_COVERAGE: OptionDefinition = OptionDefinition {
+    name: "min_coverage",
+    accepts: "a number from 0 to 1",
+    default: Some("0"),
+    description: "Suppresses the statistics that include a smaller share of their group. This improves accuracy, not privacy.",
+    applies: |view| BenchmarkName::of_view(view).is_some(),
+    parse: |value| {
+        let share = value.trim().parse::<f64>().ok();
+        let share = share.filter(|share| (0.0..=1.0).contains(share));
+        share.map(|share| share.abs().to_string())
+    },
+    changed: |_, _| (),
+};
+
+pub const MAX_ERROR: OptionDefinition = OptionDefinition {
+    name: "max_error",
+    accepts: "a number above 0, such as 0.1 for 10 %",
+    default: Some("0.05"),
+    description: "The relative difference between a published total and the true average that is accepted without a warning. \
+                  It changes no published number.",
+    applies: |view| BenchmarkName::of_view(view).is_some(),
+    parse: |value| {
+        let share = value.trim().parse::<f64>().ok()?;
+        (share > 0.0 && share.is_finite()).then(|| share.to_string())
+    },
+    changed: |_, _| (),
+};
+
+/// Checks whether the option `unanimous` is `show`, which allows publishing people who all gave the
+/// same answer.
+pub fn shows_unanimous(name: &BenchmarkName) -> bool {
+    let stored = name
+        .oid("")
+        .and_then(|view| options::stored(view, UNANIMOUS));
+    stored.as_deref() == Some(SHOW)
+}
+
+pub fn min_coverage(name: &BenchmarkName) -> f64 {
+    let share = value(name, &MIN_COVERAGE).and_then(|value| value.parse().ok());
+    share.unwrap_or(0.0)
+}
+
+pub fn max_error(name: &BenchmarkName) -> f64 {
+    let share = value(name, &MAX_ERROR).and_then(|value| value.parse().ok());
+    share.unwrap_or(DEFAULT_MAX_ERROR)
+}
+
+fn value(name: &BenchmarkName, option: &OptionDefinition) -> Option<String> {
+    option.value(name.oid("")?)
+}

@@ -1,0 +1,337 @@
+//! Implements `declare_rows`, which turns the one-word answer to a line of `doctor()` into ordinary
+//! declarations. It derives `holds`, `exclude` and `condition` from the schema.
+//!
+//! A *link* is a column of the personal data map. It is either declared, or a *default* that is
+//! derived from a foreign key.
+
+use super::column_answer;
+use crate::attachment::names::parse_expression;
+use crate::attachment::table::Table;
+use crate::engines::person::declarations::declare::declare;
+use crate::engines::person::map::case::ErasureScope;
+use crate::engines::person::map::column_names::{only_acts, refers_plainly_to};
+use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
+use crate::engines::person::map::link::{ENTRIES_STAY, Link, Withheld};
+use crate::engines::person::map::{self, defaults};
+use crate::engines::person::questions::line::OfferKind;
+use crate::engines::person::questions::wording::{
+    describe_type_condition, holds_of_dismissal, type_condition,
+};
+use crate::engines::person::questions::{missing_conditions, open_questions};
+use crate::engines::person::spec::{Answer, Entry, Holds, Role};
+use crate::error::{self, person as errors};
+use crate::pg::catalog;
+use crate::pg::catalog::constraints::KeyAction;
+use crate::pg::query;
+use crate::pg::trees::expression::Expression;
+use pgrx::pg_sys::Oid;
+use std::cell::LazyCell;
+
+const TABLES_IN_SAME_SCHEMA: &str = "
+SELECT c.oid FROM pg_class own JOIN pg_class c USING (relnamespace)
+WHERE own.oid = $1 AND c.oid <> $1 AND c.relkind IN ('r', 'p') ORDER BY c.relname";
+
+pub fn declare_rows(table: Oid, column_name: &str, answer: Answer) {
+    let answered = AnsweredTable {
+        table: Table::existing(table),
+        keys: ForeignKeys::read(),
+    };
+    let target = &answered.table;
+    match answered.referencing_key(column_name) {
+        Some(_) if answer == Answer::Personal => column_answer::refuse_key(target, column_name),
+        None if answer == Answer::Personal => column_answer::declare_personal(target, column_name),
+        None if answer == Answer::No && column_answer::can_be_personal(target, column_name) => {
+            column_answer::declare_not_personal(target, column_name)
+        }
+        Some(key) => answered.answer_referencing_key(&key, answer),
+        None => {
+            let column = catalog::column(&catalog::open(table), column_name);
+            answered.answer_column(&ColumnRef::new(table, &column.name), answer)
+        }
+    }
+}
+
+struct AnsweredTable {
+    table: Table,
+    keys: ForeignKeys,
+}
+
+impl AnsweredTable {
+    /// Finds the foreign key to the table that `name` describes, such as `public.posts.poll_id`.
+    /// The schema may be omitted if both tables are in the same one.
+    fn referencing_key(&self, name: &str) -> Option<ColumnRef> {
+        if self.table.column(name).is_some() {
+            return None;
+        }
+        let is_named = |column: &ColumnRef| {
+            let table = Table::of(column.table)?.name;
+            let prefix = name.strip_suffix(&column.name)?.strip_suffix('.')?;
+            let is_neighbour = table.schema == self.table.name.schema;
+            Some(prefix == table.to_string() || is_neighbour && prefix == table.relation)
+        };
+        self.keys_from_other_tables()
+            .find(|column| is_named(column) == Some(true))
+            .cloned()
+    }
+
+    fn keys_from_other_tables(&self) -> impl Iterator<Item = &ColumnRef> {
+        let table = self.table.oid;
+        self.keys
+            .iter()
+            .filter(move |key| key.parent.table == table && key.child.table != table)
+            .filter(|key| self.keys.represents_key(key))
+            .map(|key| &key.child)
+    }
+
+    fn answer_referencing_key(&self, key: &ColumnRef, answer: Answer) {
+        let table = self.table.oid;
+        if defaults::key_of(table).is_some() {
+            error::raise(errors::people_as_owned_rows(&self.table.name.to_string()));
+        }
+        let referencing = Table::existing(map::open_own(key.table).oid());
+        let links = map::links_without(key);
+
+        if answer == Answer::No {
+            if map::declared(key.table, &key.name).is_some_and(|old| old.holds == Holds::Owned) {
+                declare(key.table, dismissal(&referencing, &key.name));
+            }
+            // The table is not nobody's if another answer has given its rows to a person.
+            let is_owners =
+                |link: &Link| link.table.oid == table && !link.is_default() && link.entry.exported;
+            if let Some(first) = self.table.primary_key().first()
+                && !links.iter().any(is_owners)
+            {
+                declare(table, unexported(first, Holds::Nobody));
+            }
+            return;
+        }
+
+        self.remove_nobody(|_| true);
+        let entry = Entry {
+            exported: true,
+            answer: Some(answer),
+            ..unexported(&key.name, Holds::Owned)
+        };
+        declare(key.table, entry);
+
+        // The line has also offered `stories.poll_id` beside `posts.poll_id`. Now that polls are
+        // exported, stories must not be taken for their children.
+        for other in self.keys_from_other_tables().filter(|other| *other != key) {
+            let own = || links.iter().filter(|link| link.table.oid == other.table);
+            if let Some(link) = own().find(|link| link.parent.is_some() && !link.is_acting())
+                && own().all(|link| link.column != *other)
+                && link.table.is_owned_by_caller()
+            {
+                map::open_own(other.table);
+                declare(other.table, dismissal(&link.table, &other.name));
+            }
+        }
+        self.store_open_defaults(|_| true);
+    }
+
+    fn answer_column(&self, column: &ColumnRef, answer: Answer) {
+        // Building the map is slow in a large schema, and a key to a parent needs it only for `no`.
+        let default = LazyCell::new(|| {
+            let mut links = map::links_without(column).into_iter();
+            links.find(|link| link.column == *column && is_followed_default(link))
+        });
+
+        let mut entry = match answer {
+            Answer::No | Answer::Personal => self.not_exporting(column, default.as_ref()),
+            Answer::Own | Answer::Shared => {
+                self.remove_nobody(|old| old.answer.is_some());
+                self.exporting(column, answer)
+            }
+        };
+        // Keep what `declare_personal_data` has excluded, which a changed answer must not reveal.
+        let old = map::declared(column.table, &column.name).unwrap_or_default();
+        for (name, roles) in old.columns {
+            let own = entry.columns.entry(name).or_default();
+            own.retain(|role| !roles.contains(role));
+            own.extend(roles);
+        }
+        let has_own_line = self.holds(column) == Holds::Person && default.is_none();
+        declare(column.table, entry);
+
+        if !has_own_line {
+            self.store_open_defaults(|_| true);
+        } else if !only_acts(&column.name) {
+            // Leave the table's other line to its own answer. But after `no` for a `user_id`
+            // without a foreign key, the table's keys to parents would raise a new one.
+            self.store_open_defaults(|open| !open.contains(&OfferKind::Party));
+        }
+    }
+
+    /// Removes `holds => 'nobody'` from the table's primary key, if `is_replaced` agrees.
+    fn remove_nobody(&self, is_replaced: impl Fn(&Entry) -> bool) {
+        let table = self.table.oid;
+        if let Some(first) = self.table.primary_key().first()
+            && let Some(old) = map::declared(table, first)
+            && old.holds == Holds::Nobody
+            && is_replaced(&old)
+        {
+            map::lock_for_removal(table, first);
+            map::remove(table, first);
+        }
+    }
+
+    fn holds(&self, column: &ColumnRef) -> Holds {
+        if self.keys.action(column).is_none() || defaults::holds_ids(column, &self.keys) {
+            Holds::Person
+        } else {
+            Holds::Parent
+        }
+    }
+
+    fn exporting(&self, column: &ColumnRef, answer: Answer) -> Entry {
+        let holds = self.holds(column);
+        let mut link = Link::of_default(self.table.clone(), &column.name, holds, &self.keys);
+        link.entry.answer = Some(answer);
+
+        let is_plain_id = link.action.is_none();
+        if is_plain_id {
+            let declared = defaults::declared();
+            defaults::assign_people(std::slice::from_mut(&mut link), &declared, &self.keys);
+        }
+
+        // An earlier declaration may say what the schema does not show, such as the parent of a
+        // column without a foreign key.
+        if let Some(old) = map::declared(column.table, &column.name)
+            && (old.parent.is_some() || old.condition.is_some() || old.holds == Holds::Address)
+            && !(is_plain_id && has_former_guess(&old, &link))
+        {
+            return Entry {
+                condition: (old.condition.clone()).or_else(|| self.condition_for_parent(&old)),
+                holds: old.holds,
+                parent: old.parent,
+                ..link.entry
+            };
+        }
+
+        if is_plain_id {
+            self.refuse_key_to_other_table(column);
+            link.entry.condition = self.stored(type_condition(&link, &link.people));
+        }
+        link.entry
+    }
+
+    /// Returns the condition for a polymorphic key whose table of people `declare_parent` has named.
+    fn condition_for_parent(&self, old: &Entry) -> Option<String> {
+        let link = Link::new(self.table.clone(), old.clone(), &self.keys);
+        defaults::key_of(link.parent.as_ref()?.table)?;
+        self.stored(missing_conditions::needed_by(&link))
+    }
+
+    /// Returns a condition on the table in the form that a declaration stores.
+    fn stored(&self, condition: Option<String>) -> Option<String> {
+        let relation = catalog::open(self.table.oid);
+        Some(Expression::of_condition("condition", &condition?, &relation).sql)
+    }
+
+    /// Refuses an `order_id` without a foreign key. It would count as a person's id, and give user
+    /// 7 the items of order 7.
+    fn refuse_key_to_other_table(&self, column: &ColumnRef) {
+        let tables = query::values::<Oid>(TABLES_IN_SAME_SCHEMA, &[column.table.into()]);
+        let namesake = tables.into_iter().filter_map(Table::of).find(|other| {
+            refers_plainly_to(&column.name, &other.name.relation)
+                && defaults::key_of(other.oid).is_none()
+        });
+        if let Some(parent) = namesake
+            && !open_questions::is_look_alike(column)
+        {
+            let table = self.table.name.to_string();
+            let parent = parent.name.to_string();
+            error::raise(errors::key_to_other_table(&table, &column.name, &parent));
+        }
+    }
+
+    /// Returns the declaration that exports nothing, and erases at most what the `default` does.
+    fn not_exporting(&self, column: &ColumnRef, default: Option<&Link>) -> Entry {
+        let keeping = |holds| Entry {
+            stays: true,
+            erasure: Some(ENTRIES_STAY.to_owned()),
+            ..unexported(&column.name, holds)
+        };
+        match default {
+            Some(link)
+                if link.erasure_scope() == ErasureScope::Nothing
+                    && link.action != Some(KeyAction::Reset) =>
+            {
+                keeping(link.entry.holds)
+            }
+            Some(link) => unexported(&column.name, link.entry.holds),
+            // `holds => 'nobody'` could leave another key as the table's only one to people, which
+            // is exported by default.
+            None if defaults::holds_ids(column, &self.keys) => keeping(Holds::Person),
+            None => dismissal(&self.table, &column.name),
+        }
+    }
+
+    /// Declares the defaults of the keys for which the table still has a line, so that only a key of
+    /// a later migration raises a question. `is_settled` gets the kinds of these keys.
+    fn store_open_defaults(&self, is_settled: impl Fn(&[OfferKind]) -> bool) {
+        let table = self.table.oid;
+        let is_undeclared = |column: &ColumnRef| map::declared(table, &column.name).is_none();
+        let own_keys = || self.keys.iter().filter(|key| key.child.table == table);
+
+        // Repeat, because storing a key such as `login_id` can open the keys to parents.
+        while own_keys().any(|key| is_undeclared(&key.child)) {
+            let offers = open_questions::offers();
+            let (columns, kinds): (Vec<_>, Vec<_>) = offers
+                .iter()
+                .filter(|offer| matches!(offer.kind, OfferKind::Party | OfferKind::Child(_)))
+                .filter(|offer| offer.table.oid == table && is_undeclared(&offer.column))
+                .map(|offer| (&offer.column, offer.kind))
+                .unzip();
+            if columns.is_empty() || !is_settled(&kinds) {
+                return;
+            }
+
+            let links = map::links();
+            for column in columns {
+                let default = links
+                    .iter()
+                    .find(|link| link.column == *column && is_followed_default(link));
+                let entry = match default.filter(|link| link.entry.exported) {
+                    None => self.not_exporting(column, default),
+                    Some(link) if link.erasure_scope() == ErasureScope::All => {
+                        self.exporting(column, Answer::Own)
+                    }
+                    Some(_) => self.exporting(column, Answer::Shared),
+                };
+                declare(table, entry);
+            }
+        }
+    }
+}
+
+/// Returns false for a default in a table of another owner, which no export or erasure follows.
+fn is_followed_default(link: &Link) -> bool {
+    link.is_default() && link.withheld != Some(Withheld::OtherOwner)
+}
+
+fn unexported(column: &str, holds: Holds) -> Entry {
+    Entry {
+        columns: [(column.to_owned(), vec![Role::Key])].into(),
+        holds,
+        answer: Some(Answer::No),
+        ..Entry::default()
+    }
+}
+
+/// Returns the declaration that a column leads to no person.
+fn dismissal(table: &Table, column: &str) -> Entry {
+    unexported(column, holds_of_dismissal(table, column))
+}
+
+/// Checks whether `old` has the condition that `declare_rows` guessed up to release 0.11.0, such as
+/// `actor_type = 'User'`. A repeated call replaces it by one that accepts every spelling.
+fn has_former_guess(old: &Entry, link: &Link) -> bool {
+    if old.answer.is_none() || old.parent.is_some() {
+        return false;
+    }
+    describe_type_condition(link).is_some_and(|text| {
+        let guess = parse_expression(&link.table, || text.clone());
+        guess.is_ok_and(|guess| old.condition == Some(guess.sql))
+    })
+}

@@ -1,0 +1,91 @@
+//! Validates and stores a call of `declare_personal_data` or `declare_parent`, which says how a
+//! column links its rows to a person. An [`Entry`] contains the call's arguments.
+
+use super::migrations;
+use crate::attachment::table::Table;
+use crate::attachment::{module_script, secrets};
+use crate::engines::audit::log_copies::stopped;
+use crate::engines::person::map::foreign_keys::ForeignKeys;
+use crate::engines::person::map::link::Link;
+use crate::engines::person::map::{defaults, former};
+use crate::engines::person::questions::{open_questions, unmet_conditions};
+use crate::engines::person::spec::{Entry, Holds};
+use crate::engines::person::{export, map};
+use crate::error::person as errors;
+use pgrx::PgLogLevel;
+use pgrx::pg_sys::Oid;
+
+pub fn declare(table: Oid, mut entry: Entry) {
+    let link = map::link_of(table, &entry);
+    if entry.exported || link.is_owned() {
+        export::require_exportable(&link);
+    }
+
+    if !module_script::is_running() {
+        if link.may_hold_values() {
+            entry.confirmed = map::declared(table, &entry.key())
+                .is_some_and(|old| old.holds == Holds::Person)
+                || open_questions::is_look_alike(&link.column);
+            if !entry.confirmed {
+                errors::not_an_id(&link.table.name.to_string(), &entry.key())
+                    .report(PgLogLevel::WARNING);
+            }
+        }
+        warn_of_replaced(&link);
+        entry.accepts_unmet_condition = unmet_conditions::is_accepted_by_repeating(&link);
+        if link.ignores_table() {
+            entry.known_keys = Some(
+                ForeignKeys::of_table(table)
+                    .iter()
+                    .map(|key| key.child.name.clone())
+                    .collect(),
+            );
+        }
+        // A first answer `no` of `declare_rows` only confirms the default, under which a dropped
+        // foreign key still erases the older entries.
+        let confirms_default =
+            entry.answer.is_some() && map::declared(table, &entry.key()).is_none();
+        if (entry.stays || entry.holds == Holds::Nobody) && !confirms_default {
+            former::forget(table, (!link.ignores_table()).then_some(&entry.key()));
+        }
+    }
+
+    let target = Table::existing(table);
+    let suspects = entry.suspects(table, secrets::NameLists::All);
+    if !suspects.is_empty() {
+        errors::secrets_exported(&target.name.to_string(), &suspects.join(", "))
+            .report(PgLogLevel::WARNING);
+    }
+    entry.accepted = secrets::to_accept(&target, suspects);
+
+    map::store(table, entry);
+    if !module_script::is_running() && !stopped::recordings(&link.table).is_empty() {
+        let mut links = map::links();
+        links.retain(|other| other.column == link.column);
+        migrations::store_stopped_links(&links);
+    }
+}
+
+/// Warns if a column without a foreign key is declared again with another parent, or with another
+/// condition that chooses among several tables of people. The caller may want a polymorphic
+/// `owner_id` to reference both `users` and `admins`, but the second declaration replaces the first.
+fn warn_of_replaced(link: &Link) {
+    let Some(old) = map::declared(link.table.oid, &link.column.name) else {
+        return;
+    };
+    if link.action.is_some() {
+        return;
+    }
+
+    let replaced = |old: Option<String>, new: &Option<String>| {
+        old.filter(|old| new.as_ref().is_some_and(|new| new != old))
+    };
+    let mut condition = replaced(old.condition, &link.entry.condition);
+    if condition.is_some() && (link.parent.is_some() || defaults::declared().len() <= 1) {
+        condition = None;
+    }
+    if let Some(former) = replaced(old.parent, &link.entry.parent).or(condition) {
+        errors::declaration_replaced(&link.table.name.to_string(), &link.column.name, &former)
+            .report(PgLogLevel::WARNING);
+    }
+}

@@ -1,0 +1,11 @@
+//! Implements the calls that change the personal data map.
+//!
+//! [`people`] stores a table of people, and [`declare`] a column that links rows to them. [`answer`]
+//! turns the one-word answers of `declare_rows` into such declarations, and [`column_answer`] has
+//! the answers for a column that is no key. [`migrations`] detects DDL that removes a link.
+
+pub mod answer;
+pub mod column_answer;
+pub mod declare;
+pub mod migrations;
+pub mod people;

@@ -1,0 +1,109 @@
+//! Implements `declare_people('users')`, `undeclare_people`, and the row trigger on such a table.
+//!
+//! A *link* is a column of the personal data map that references a person, directly
+//! (`orders.user_id`) or through parent rows (`items.order_id`).
+
+use super::migrations;
+use crate::attachment::feature::Engine;
+use crate::attachment::locks::SetupLocks;
+use crate::attachment::table::Table;
+use crate::attachment::{check, store};
+use crate::engines::person::erasure::pending;
+use crate::engines::person::map;
+use crate::engines::person::map::foreign_keys::ColumnRef;
+use crate::engines::person::map::former;
+use crate::engines::person::map::link::Link;
+use crate::engines::person::questions::open_questions;
+use crate::engines::person::spec::People;
+use crate::engines::person::starts::delayed;
+use crate::engines::person::starts::deletion::{self, DeletedFrom, Removal};
+use crate::engines::person::starts::marks::{self, WatchedTable};
+use crate::error::{self, person as errors};
+use crate::pg::catalog::{self, qualified_name};
+use crate::pg::rows::row::TriggerTuple;
+use pgrx::pg_sys::Oid;
+use pgrx::{PgLogLevel, PgTrigger};
+
+/// Marks `table` as a table of people, and returns the links that lead to it, except those of owned
+/// rows (`holds => 'owned'`). Sends one notice if `doctor()` has questions about them. Raises an
+/// error unless the table has a single-column primary key.
+pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
+    let name = qualified_name(&map::open_own(table));
+    let Ok([key]) = <[String; 1]>::try_from(Table::existing(table).primary_key()) else {
+        error::raise(errors::no_key_of_people(&name))
+    };
+    let deleted_if = store::read::<People>(table).and_then(|old| old.deleted_if);
+    let people = People { key, deleted_if };
+    check::require_valid(table, &people);
+    store::write(table, &people);
+
+    let mut links = map::links();
+    links.retain(|link| link.leads_to(Some(table)));
+    migrations::store_stopped_links(&links);
+    links.retain(|link| !link.is_owned());
+
+    let all_open = open_questions::all(engines).into_iter();
+    let open = all_open.filter(|open| open.people == name);
+    let count: usize = open.map(|open| open.questions.len()).sum();
+    if count > 0 {
+        errors::open_questions(&name, count).report(PgLogLevel::NOTICE);
+    }
+    links
+}
+
+pub fn undeclare(table: Oid) -> bool {
+    catalog::require_own_table(table);
+    SetupLocks::default()
+        .for_removal(table, &People::default())
+        .acquire();
+
+    delayed::warn_of_discarded(table);
+    former::forget_people(table);
+    store::take::<People>(table).is_some()
+}
+
+/// Queues the erasure of a person whom the trigger's statement has deleted, or has *marked* by
+/// making the option `deleted_if` true. Cancels the erasure if an UPDATE has removed the mark.
+pub fn queue_erasure(trigger: &PgTrigger) {
+    let table = WatchedTable::of(trigger);
+    let (Some(old), new) = TriggerTuple::old_and_new(trigger) else {
+        return;
+    };
+    if new
+        .as_ref()
+        .is_some_and(|new| !table.is_affected(&old, new))
+    {
+        return;
+    }
+
+    let source = DeletedFrom {
+        key: ColumnRef::new(table.people, &table.key_name),
+        people: Some(table.people),
+    };
+    let Some(new) = new else {
+        let relation = catalog::trigger_identity(trigger).relation.oid();
+        let removal = if table.is_marked(&old) {
+            Removal::DeletionOfMarked
+        } else {
+            Removal::Deletion
+        };
+        return deletion::queue_erasure(source, removal, |column| {
+            old.text(catalog::stored_column(&catalog::columns::named(
+                relation, column,
+            )?))
+        });
+    };
+
+    let Some((old_id, new_id)) = table.id(&old).zip(table.id(&new)) else {
+        return;
+    };
+    match (table.is_marked(&old), table.is_marked(&new)) {
+        (false, true) => deletion::queue_erasure(source, Removal::Mark, |_| Some(new_id.clone())),
+        (true, false) => marks::cancel(table.people, vec![old_id]),
+        (true, true) if old_id != new_id => {
+            pending::change_id(table.people, &old_id, &new_id);
+            deletion::change_id_of_mark(&source, &old_id, &new_id);
+        }
+        (true, true) | (false, false) => (),
+    }
+}
