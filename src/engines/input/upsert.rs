@@ -14,21 +14,28 @@ use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::pg::trees::tree;
 use pgrx::datum::DatumWithOid;
 use pgrx::{PgRelation, pg_sys};
+use std::iter::zip;
 
-/// Lists the valid, non-deferrable unique indexes of table $1. Skips those that begin with an
-/// expression, such as `lower(email)`: the search compares columns, so it could not use them.
+/// Lists the valid, non-deferrable unique indexes of table $1, with their expressions as SQL.
+/// Skips those that begin with an expression, such as `lower(email)`.
 const UNIQUE_KEYS: &str = "
-SELECT ARRAY(SELECT unnest((indkey::int2[])[:indnkeyatts - 1])), indexprs::text, indpred::text, pg_get_expr(indpred, indrelid)
-FROM pg_index WHERE indrelid = $1 AND indisunique AND indimmediate AND indisvalid AND indkey[0] <> 0
+SELECT ARRAY(SELECT unnest((indkey::int2[])[:indnkeyatts - 1])), indexprs::text, indpred::text, pg_get_expr(indpred, indrelid),
+       coalesce(texts, '{}'), coalesce(types, '{}')
+FROM pg_index, LATERAL (SELECT array_agg(pg_get_indexdef(indexrelid, attnum, false)), array_agg(atttypid) FROM pg_attribute
+                        WHERE attrelid = indexrelid AND indkey[attnum - 1] = 0) AS expressions (texts, types)
+WHERE indrelid = $1 AND indisunique AND indimmediate AND indisvalid AND indkey[0] <> 0
 ORDER BY indpred IS NOT NULL, indexrelid";
 
 /// The columns of a unique index. For `(org_id, lower(email)) WHERE active`, `plain` has `org_id`,
-/// `in_expressions` has `email`, and `in_predicate` has `active`.
+/// `in_expressions` has `email`, and `inputs` has `email` and `active`.
 struct ConflictKey {
     plain: Vec<String>,
     /// The columns that the index's expressions read, except those that are also key columns.
     in_expressions: Vec<String>,
-    in_predicate: Vec<String>,
+    /// The columns that the index's expressions or its WHERE clause read.
+    inputs: Vec<String>,
+    /// The SQL and the type of each expression.
+    expressions: Vec<(String, pg_sys::Oid)>,
     predicate: Option<String>,
 }
 
@@ -39,11 +46,11 @@ struct ConflictQuery {
     /// The columns whose new values are bound as $1, $2 and so on: those in the index's
     /// expressions, the validated column, and the key columns. If one is NULL, no row is found.
     compared: Vec<StoredColumn>,
-    /// For a partial index, the columns of its WHERE clause. Their new values are bound as the last
-    /// parameters, and may be NULL.
-    in_predicate: Vec<StoredColumn>,
-    /// The query has an index's WHERE clause or an extension's operator, such as `=` of `citext`.
-    /// Either can be in a schema that the current user cannot use.
+    /// The columns of the index's expressions and WHERE clause. Their new values are bound as the
+    /// last parameters, and may be NULL.
+    inputs: Vec<StoredColumn>,
+    /// The query has an index's expression or WHERE clause, or an extension's operator such as `=`
+    /// of `citext`. Each can be in a schema that the current user cannot use.
     may_lack_privilege: bool,
 }
 
@@ -69,11 +76,15 @@ impl StoredValue {
 
             let plain = row.required::<Vec<i16>>(1);
             let mut in_expressions = read_by(2);
+            let mut inputs = [read_by(2), read_by(3)].concat();
+            inputs.sort_unstable();
+            inputs.dedup();
             in_expressions.retain(|number| !plain.contains(number));
             ConflictKey {
                 plain: names(&plain),
                 in_expressions: names(&in_expressions),
-                in_predicate: names(&read_by(3)),
+                inputs: names(&inputs),
+                expressions: zip(row.required::<Vec<_>>(5), row.required::<Vec<_>>(6)).collect(),
                 predicate: row.get(4),
             }
         });
@@ -116,7 +127,7 @@ impl ConflictQuery {
                 "pg_catalog.record_image_eq(ROW(t.{name}), ROW(${position}))"
             ));
         }
-        let mut may_lack_privilege = key.predicate.is_some();
+        let mut may_lack_privilege = key.predicate.is_some() || !key.expressions.is_empty();
         for name in &key.plain {
             let type_oid = catalog::column(table, name).type_oid;
             let equal = operators::qualified_equal(type_oid, type_oid);
@@ -126,12 +137,20 @@ impl ConflictQuery {
         }
         let compared = conditions.len();
 
+        let values = key.inputs.iter().map(|name| {
+            let (name, position) = argument(name);
+            format!("${position} AS {name}")
+        });
+        let new = values.collect::<Vec<_>>().join(", ");
+        // The expressions' columns are already compared above. Without this, the search in
+        // `(org_id, lower(email))` could use only `org_id`, and would read the whole organization.
+        for (expression, type_oid) in &key.expressions {
+            let equal = operators::qualified_equal(*type_oid, *type_oid);
+            conditions.push(format!(
+                "({expression}) {equal} (SELECT {expression} FROM (SELECT {new}) n)"
+            ));
+        }
         if let Some(predicate) = &key.predicate {
-            let values = key.in_predicate.iter().map(|name| {
-                let (name, position) = argument(name);
-                format!("${position} AS {name}")
-            });
-            let new = values.collect::<Vec<_>>().join(", ");
             // Two rows conflict in a partial index only if both satisfy its WHERE clause.
             conditions.push(format!(
                 "({predicate}) AND (SELECT {predicate} FROM (SELECT {new}) n)"
@@ -146,7 +165,7 @@ impl ConflictQuery {
         let types: Vec<_> = columns.iter().map(|column| column.type_oid).collect();
         ConflictQuery {
             statement: Statement::new(sql, &types).unpinned(),
-            in_predicate: columns.split_off(compared),
+            inputs: columns.split_off(compared),
             may_lack_privilege,
             compared: columns,
         }
@@ -163,7 +182,7 @@ impl ConflictQuery {
             return has_row(&arguments);
         }
 
-        for column in &self.in_predicate {
+        for column in &self.inputs {
             let null = || vec![DatumWithOid::null_oid(column.type_oid)];
             arguments.extend(new.arguments(&[*column]).unwrap_or_else(null));
         }

@@ -175,13 +175,12 @@ pub fn recount(parent: Option<pg_sys::Oid>, at_most: Option<i64>) -> i64 {
         |_, _| true,
         |group| {
             let left = at_most.map(|at_most| (at_most - corrected).max(0));
-            let parents = group.all_parents();
 
             child_triggers::before_recount(group.child_oid);
             query::connect(|connection| {
-                corrected += as_rollup_write(|| recount::correct(connection, group, "true", left));
+                corrected += as_rollup_write(|| recount::correct(connection, group, None, left));
                 if at_most.is_none_or(|at_most| corrected < at_most) {
-                    require_latest(connection, group, || group.wrong(&parents));
+                    require_latest(connection, group, || group.wrong());
                 }
             });
         },

@@ -127,7 +127,7 @@ fn recount_parents(group: &Group, rows: &str) {
     let without_key = can_lack_key.then(|| group.lacks_key());
     for condition in [is_new].into_iter().chain(without_key) {
         query::connect(|connection| {
-            as_rollup_write(|| recount::correct(connection, group, &condition, None))
+            as_rollup_write(|| recount::correct(connection, group, Some(&condition), None))
         });
     }
 }

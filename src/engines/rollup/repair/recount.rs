@@ -48,21 +48,21 @@ pub fn was_recounted(child: pg_sys::Oid, at_commit: bool) -> bool {
     RECOUNTED.with_borrow(|marks| marks.contains(&(child, at_commit, period(at_commit))))
 }
 
-/// Locks and corrects at most `at_most` wrong parent rows that satisfy an SQL `condition` on the
-/// alias `p`. Returns the number of corrected rows.
+/// Locks and corrects at most `at_most` wrong parent rows in `range`, an SQL condition on the
+/// key of the alias `p`. Without a range, it checks the whole table. Returns the number of corrected rows.
 pub fn correct(
     connection: &Connection,
     group: &Group,
-    condition: &str,
+    range: Option<&str>,
     at_most: Option<i64>,
 ) -> i64 {
-    let lock = Statement::new(group.lock_wrong(condition), &[pg_sys::INT8OID]).unpinned();
+    let lock = Statement::new(group.lock_wrong(range), &[pg_sys::INT8OID]).unpinned();
     let mut places: Option<Vec<String>> = None;
     connection.for_each(&lock, &[at_most.into()], |row| places = row.get(1));
     let Some(places) = places else {
         return 0;
     };
-    let correct = group.correct_at(condition);
+    let correct = group.correct_at(range);
     let places = [places.into()];
     // Plan the UPDATE with the actual array of `ctid`s, so that the planner knows how many rows
     // there are.

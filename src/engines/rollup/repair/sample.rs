@@ -12,6 +12,7 @@ use crate::engines::rollup::queries::group::Group;
 use crate::engines::rollup::setup::indexes::Indexes;
 use crate::engines::rollup::spec::{Rollup, Rollups};
 use crate::pg::catalog::{self, open};
+use crate::pg::context::with_settings;
 use crate::pg::query;
 use crate::pg::trees::unindexed::affordable_percent;
 use pgrx::pg_sys::{AccessShareLock, LOCKMODE, Oid};
@@ -129,7 +130,7 @@ impl Sample {
     /// TABLESAMPLE selects whole pages, and one page can hold more parents than were requested.
     fn drift(mut self, group: &Group) -> Vec<Drift> {
         loop {
-            let all = self.take(group);
+            let all = with_settings(&group.planner_settings(), || self.take(group));
             if self.percent >= 100.0 || all.iter().any(|(_, _, looked_at, _)| *looked_at > 0) {
                 return all;
             }

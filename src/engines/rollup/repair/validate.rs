@@ -18,6 +18,7 @@ use crate::engines::rollup::write::child_triggers;
 use crate::engines::rollup::write::levels;
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, open, quote_literal};
+use crate::pg::context::with_settings;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 use crate::pg::rollup_write::as_rollup_write;
@@ -192,8 +193,11 @@ fn correct_batch(
             .iter()
             .sum::<i64>();
         query::connect(|connection| {
-            step.corrected += as_rollup_write(|| recount::correct(connection, group, &range, None));
-            recount::require_latest(connection, group, || group.wrong(&parents));
+            with_settings(&group.planner_settings(), || {
+                step.corrected +=
+                    as_rollup_write(|| recount::correct(connection, group, Some(&range), None));
+                recount::require_latest(connection, group, || group.wrong_each(&parents));
+            });
         });
     }
     end.unwrap_or_default()

@@ -122,8 +122,8 @@ fn recount_all(plan: &ChildPlan) {
             .with_settings(SAFE_PATH)
             .run(|| {
                 query::connect(|connection| {
-                    as_rollup_write(|| recount::correct(connection, group, "true", None));
-                    require_latest(connection, group, || group.wrong(&group.all_parents()));
+                    as_rollup_write(|| recount::correct(connection, group, None, None));
+                    require_latest(connection, group, || group.wrong());
                 });
             });
     }
