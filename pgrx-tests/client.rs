@@ -76,6 +76,7 @@ mod claims {
         pub mod monitoring;
         pub mod replication;
         pub mod switching;
+        pub mod work;
     }
     pub mod releases;
     pub mod security {
