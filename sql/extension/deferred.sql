@@ -25,6 +25,23 @@ BEGIN
 END
 $$;
 
+-- The spare sequence of src/pg/last_value.rs. lastval() requires SELECT on it.
+CREATE UNLOGGED SEQUENCE IF NOT EXISTS @extschema@.last_value_keeper MINVALUE -9223372036854775808 START 1 CYCLE;
+DO $$
+DECLARE
+    grantee text;
+BEGIN
+    -- Default privileges must not open the sequence, or a dump would name their roles.
+    REVOKE ALL ON SEQUENCE @extschema@.last_value_keeper FROM PUBLIC;
+    FOR grantee IN SELECT DISTINCT a.grantee::regrole::text
+                   FROM pg_catalog.pg_class c, pg_catalog.aclexplode(c.relacl) a
+                   WHERE c.oid = '@extschema@.last_value_keeper'::regclass AND a.grantee <> c.relowner LOOP
+        EXECUTE 'REVOKE ALL ON SEQUENCE @extschema@.last_value_keeper FROM ' || grantee || ' CASCADE';
+    END LOOP;
+END
+$$;
+GRANT SELECT ON SEQUENCE @extschema@.last_value_keeper TO PUBLIC;
+
 CREATE EVENT TRIGGER community_core_before_drop_extension ON ddl_command_start
     WHEN TAG IN ('DROP EXTENSION') EXECUTE FUNCTION @extschema@.suspend_deferred_work();
 CREATE EVENT TRIGGER community_core_after_drop_extension ON ddl_command_end
@@ -34,6 +51,8 @@ ALTER EVENT TRIGGER community_core_after_drop_extension ENABLE ALWAYS;
 
 COMMENT ON TABLE @extschema@.deferred_work IS
 'Always empty. Its deferred trigger applies rollups, recounts after a migration and erases people at the commit. Its index locks the keys of missing parents.';
+COMMENT ON SEQUENCE @extschema@.last_value_keeper IS
+'Holds the value of lastval() for a session after a feature has used another sequence, such as that of an audit log.';
 COMMENT ON FUNCTION run_deferred_work() IS
 'Trigger function. Runs the work that waits for the commit, after all other deferred triggers.';
 COMMENT ON FUNCTION suspend_deferred_work() IS

@@ -1,7 +1,7 @@
 //! Marks the UPDATE of a rollup, such as a counter, so that triggers on the row can distinguish it
 //! from a user's edit.
 
-use pgrx::pg_sys;
+use crate::pg::writer::trigger_depth;
 use std::cell::Cell;
 
 backend_state! {
@@ -23,9 +23,4 @@ pub fn is_rollup_write() -> bool {
     DEPTH
         .get()
         .is_some_and(|depth| depth + 1 == trigger_depth())
-}
-
-fn trigger_depth() -> i32 {
-    // SAFETY: reads a counter of this backend; the function looks at no argument.
-    unsafe { pg_sys::pg_trigger_depth(std::ptr::null_mut()) }.value() as i32
 }

@@ -18,9 +18,13 @@ pub fn is_restore(owner: pg_sys::Oid) -> bool {
 /// Checks whether another trigger runs the statement that fired this one, and the current user has
 /// the privileges of `owner`.
 pub fn is_owners_trigger(owner: pg_sys::Oid) -> bool {
-    // SAFETY: the function has no arguments and returns an integer.
-    let depth = unsafe { pgrx::direct_function_call::<i32>(pg_sys::pg_trigger_depth, &[]) };
-    depth > Some(1) && catalog::has_privileges_of(catalog::current_user(), owner)
+    trigger_depth() > 1 && catalog::has_privileges_of(catalog::current_user(), owner)
+}
+
+/// Returns `pg_trigger_depth()`, which is 1 in a trigger that the client's statement has fired.
+pub fn trigger_depth() -> i32 {
+    // SAFETY: reads a counter of this backend; the function looks at no argument.
+    unsafe { pg_sys::pg_trigger_depth(std::ptr::null_mut()) }.value() as i32
 }
 
 /// Returns `session_user`, the role that opened the connection.

@@ -55,7 +55,7 @@ mod tests {
                                      'pg_operator'::regclass, 'pg_opclass'::regclass,
                                      'pg_opfamily'::regclass, 'pg_amop'::regclass,
                                      'pg_amproc'::regclass, 'pg_event_trigger'::regclass)
-               AND NOT (d.classid = 'pg_class'::regclass AND d.objid = 'community_core.deferred_work'::regclass)
+               AND NOT (d.classid = 'pg_class'::regclass AND d.objid IN ('community_core.deferred_work'::regclass, 'community_core.last_value_keeper'::regclass))
                -- the schema of these tests themselves
                AND NOT (d.classid = 'pg_namespace'::regclass AND d.objid = 'tests'::regnamespace)",
         );

@@ -19,6 +19,7 @@ use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, qualified_name, quote_ident};
 use crate::pg::catalog::{lookup, operators};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::last_value::{self, FeatureWrite};
 use crate::pg::query::{self, Statement};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rows::row_set::RowChanges;
@@ -343,7 +344,18 @@ impl ChoiceStatements {
         }
     }
 
+    /// Keeps `lastval()` for every choice. That can wait for a lock, and a wait at the second yes
+    /// alone would reveal the first.
     fn apply(&self, changes: &RowChanges) {
+        match changes.new.as_ref().and(self.matches) {
+            Some(matches) => {
+                last_value::keep(FeatureWrite::Insert(matches), || self.write(changes))
+            }
+            None => self.write(changes),
+        }
+    }
+
+    fn write(&self, changes: &RowChanges) {
         let rows = changes.count();
         if let (Some(single), Some(row), 1) = (&self.single, &changes.new, rows)
             && self.can_match.get()
@@ -422,6 +434,10 @@ pub fn maintain(trigger: &PgTrigger) {
     let identity = catalog::trigger_identity(trigger);
     let choices = &identity.relation;
     let engine = CHOICE_BUFFER.engine;
+    // An UPDATE can insert a match too.
+    if trigger.event().fired_by_insert() || trigger.event().fired_by_update() {
+        last_value::start_keeping();
+    }
     if open_statements::is_start(trigger) {
         return open_statements::start(engine, choices.oid(), trigger);
     }

@@ -1,25 +1,20 @@
 //! Makes values of a column, and finds the type in which a domain stores them.
 
 use crate::pg::catalog::Column;
-use crate::pg::rows::column_default::OwnMemory;
+use crate::pg::utf8;
 use pgrx::pg_sys;
-use std::ffi::CString;
 
-/// Reads a text as a value of the column. The value lives as long as `memory`.
-pub fn parse(text: &str, column: &Column, memory: &OwnMemory) -> pg_sys::Datum {
-    let text = CString::new(text).unwrap_or_default();
+/// Reads a text as a value of the column, in the current memory context. Raises an error if it
+/// violates the column's length or domain.
+pub fn parse(text: &str, column: &Column) -> pg_sys::Datum {
+    let text = utf8::to_server(text);
     let (mut function, mut parameter) = (pg_sys::InvalidOid, pg_sys::InvalidOid);
     // SAFETY: the input function reads a NUL-terminated string, and allocates its result in the
     // current context.
-    memory.within(|| unsafe {
+    unsafe {
         pg_sys::getTypeInputInfo(column.type_oid, &mut function, &mut parameter);
-        pg_sys::OidInputFunctionCall(
-            function,
-            text.as_ptr().cast_mut(),
-            parameter,
-            column.type_mod,
-        )
-    })
+        pg_sys::OidInputFunctionCall(function, text, parameter, column.type_mod)
+    }
 }
 
 /// Returns the base type of a domain, with its modifier. Any other type is returned unchanged.

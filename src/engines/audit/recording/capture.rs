@@ -24,6 +24,7 @@ use crate::error;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, columns};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::last_value::{self, FeatureWrite};
 use crate::pg::query::{self, Statement};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::argument_rows::with_argument_rows;
@@ -111,10 +112,13 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
 
     let before = WRITING.replace(Some((recorder.log, recorder.erasable.clone())));
     let _restore = scopeguard::guard(before, |before| WRITING.set(before));
+    last_value::note_write(trigger);
     let write = || {
-        RoleSwitch::unrestricted(recorder.owner)
-            .with_settings(&recorder.settings)
-            .run(|| recorder.write(trigger, operation, rows, user))
+        last_value::keep(FeatureWrite::Insert(recorder.log), || {
+            RoleSwitch::unrestricted(recorder.owner)
+                .with_settings(&recorder.settings)
+                .run(|| recorder.write(trigger, operation, rows, user))
+        })
     };
     if operation != Operation::Truncate {
         return write();

@@ -11,6 +11,7 @@ use crate::engines::rollup::plan::{self, ChildPlan};
 use crate::engines::rollup::queries::group::Group;
 use crate::engines::rollup::registry::has_start_trigger;
 use crate::engines::rollup::repair::recount::{self, mark_recounted, require_latest};
+use crate::pg::last_value::{self, FeatureWrite};
 use crate::pg::query;
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rollup_write::as_rollup_write;
@@ -21,6 +22,7 @@ use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 
 pub fn child_changed(trigger: &PgTrigger) {
+    last_value::note_write(trigger);
     let plan = plan::of_trigger(trigger);
     match (trigger.op(), open_statements::is_start(trigger)) {
         _ if plan.targets.is_empty() => (),
@@ -122,7 +124,9 @@ fn recount_all(plan: &ChildPlan) {
             .with_settings(SAFE_PATH)
             .run(|| {
                 query::connect(|connection| {
-                    as_rollup_write(|| recount::correct(connection, group, None, None));
+                    let correct = || recount::correct(connection, group, None, None);
+                    let write = FeatureWrite::Update(group.parent_oid);
+                    last_value::keep(write, || as_rollup_write(correct));
                     require_latest(connection, group, || group.wrong());
                 });
             });

@@ -22,6 +22,7 @@ use crate::engines::rollup::resolve::find_table;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::context::as_origin;
+use crate::pg::last_value::{self, FeatureWrite};
 use crate::pg::query::{self, Connection, Snapshot};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rollup_write::{as_rollup_write, is_rollup_write};
@@ -418,7 +419,8 @@ impl ChildRows<'_> {
         let can_add = !was_recounted(plan.child, self.at_commit())
             && (plan.has_start_trigger || !target.needs_order());
         let apply = || as_rollup_write(|| target.apply(connection, changes, can_add));
-        target.first().under_parent_path(apply);
+        let write = FeatureWrite::Update(self.parent());
+        last_value::keep(write, || target.first().under_parent_path(apply));
 
         // Triggers on the parent may have written more child rows, which a recount during this
         // update may have included. Mark the child table, so that those rows cause another recount

@@ -20,6 +20,7 @@ use crate::engines::rollup::spec::Rollup;
 use crate::pg::catalog::column_value;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, stored_column};
+use crate::pg::last_value;
 use crate::pg::query;
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rollup_write::is_rollup_write;
@@ -117,6 +118,7 @@ pub fn parent_changed<'a>(
         .iter()
         .filter(|of_child| of_child.needs_recount(trigger, old.as_ref(), &new))
     {
+        last_value::note_write(trigger);
         // Most statements write one row, so recount the first immediately. In a table with a copy,
         // that would lock the first row's key before the statement's other keys are sorted.
         let is_postponed = (of_child.is_repeated_request() || plan.has_copy())
@@ -239,7 +241,8 @@ impl ChildRollups {
             });
             RollupColumn {
                 column: stored_column(&column),
-                empty_value: start.map(|text| column_value::parse(&text, &column, memory)),
+                empty_value: start
+                    .map(|text| memory.within(|| column_value::parse(&text, &column))),
                 is_protected: rollup.protect,
             }
         };
