@@ -9,6 +9,11 @@ superusers included, can write every column. On a module's table, a warning list
 A primary key of one column keeps its value on UPDATE without being listed, so an upsert by another unique key can send
 it. A generated column may be listed; PostgreSQL itself keeps clients from writing it.
 
+On a partitioned table, that table's owner is exempt, and a row keeps its values when it moves to another partition.
+
+The call warns if one of your triggers fires before the protection and mentions a protected column. It also warns if
+a `maintained` or `server` column of a unique key has a volatile default, because an upsert on it inserts a duplicate.
+
 Arguments:
 - table: An ordinary or partitioned table owned by the caller.
 - maintained: Columns that only the owner writes, such as counters. An INSERT gets the default and an UPDATE keeps the

@@ -9,6 +9,10 @@
 //!
 //! A *marked* column is one to which a feature only gives a property, such as being immutable.
 //! Unlike a required column, it may be dropped.
+//!
+//! Preferring the name is wrong if its new holder has a purpose of its own, as when `user_id`
+//! becomes `author_id` and then `owner_id` becomes `user_id`. Each [`ObjectRole`] is recorded, so
+//! that such a migration can be rejected.
 
 use super::table::Table;
 use crate::error::{self, attachment as errors};
@@ -19,6 +23,7 @@ use crate::pg::transaction::subtransaction::{attempt_unless_locked, run_and_roll
 use crate::pg::trees::expression::Expression;
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
+use serde::Serialize;
 use std::collections::{BTreeMap, HashMap};
 
 /// The tables, column numbers and parsed expressions to which one attachment's stored names have
@@ -30,12 +35,28 @@ pub struct NameHistory {
     expressions: HashMap<String, Expression>,
 }
 
+/// What an attachment uses a table or column for.
+#[derive(Clone, PartialEq)]
+pub struct ObjectRole {
+    /// The table, and the column's number or 0 for the table itself.
+    pub object: (Oid, i16),
+    /// The stored name of a required table or column, or the property of a marked column.
+    pub role: String,
+}
+
+/// Checks whether `table` has a column `name` for which `is_used` is false. For the previous name
+/// of a column that a feature still uses, this means that another column has replaced it.
+pub fn is_replaced(table: Oid, name: &str, is_used: impl FnOnce((Oid, i16)) -> bool) -> bool {
+    lookup::column_number(table, name).is_some_and(|number| !is_used((table, number)))
+}
+
 /// The objects that an attachment uses now.
 #[derive(Clone, Default)]
 pub struct UsedObjects {
     pub relations: Vec<Oid>,
     pub columns: Vec<(Oid, i16)>,
     pub expressions: Vec<String>,
+    pub roles: Vec<ObjectRole>,
     /// The marked columns that this transaction has dropped.
     pub dropped: Vec<String>,
     /// An expression casts an enum to text, so renaming a label can change its result. Always false
@@ -102,6 +123,7 @@ impl<'a> NameResolver<'a> {
 
         self.history.tables.insert(name.clone(), found.oid);
         self.uses.relations.push(found.oid);
+        self.note_role((found.oid, 0), name.to_string());
         Some(found)
     }
 
@@ -164,9 +186,28 @@ impl<'a> NameResolver<'a> {
         let Some(present) = self.current_column_names(table, name).pop() else {
             return self.add_missing_column(table, name);
         };
-        let number = lookup::column_number(table, &present);
-        self.uses.columns.extend(number.map(|one| (table, one)));
+        if let Some(number) = lookup::column_number(table, &present) {
+            self.uses.columns.push((table, number));
+            self.note_role((table, number), name.clone());
+        }
         *name = present;
+    }
+
+    fn note_role(&mut self, object: (Oid, i16), role: String) {
+        self.uses.roles.push(ObjectRole { object, role });
+    }
+
+    /// Records that the marked column `name` has the property `role`, such as `immutable`. A column
+    /// that replaces a dropped one simply inherits the property, so that is not recorded.
+    pub fn note_mark(&mut self, name: &str, role: &str) {
+        let table = self.now.oid;
+        let holders = self.history.columns.get(&(table, name.to_owned()));
+        let exists = |number: &i16| lookup::column_name(table, *number).is_some();
+        if holders.into_iter().flatten().all(exists)
+            && let Some(number) = lookup::column_number(table, name)
+        {
+            self.note_role((table, number), role.to_owned());
+        }
     }
 
     /// Resolves and updates the keys of `map`, which are names of required columns.
@@ -191,8 +232,9 @@ impl<'a> NameResolver<'a> {
 
     /// Updates a map whose keys are marked columns. A renamed column keeps its value, a new column
     /// with the old name gets a copy, and a dropped column is removed.
-    pub fn marked_column_keys<V: Clone>(&mut self, map: &mut BTreeMap<String, V>) {
+    pub fn marked_column_keys<V: Clone + Serialize>(&mut self, map: &mut BTreeMap<String, V>) {
         for (name, value) in std::mem::take(map) {
+            self.note_mark(&name, &serde_json::json!(value).to_string());
             for present in self.current_marked_names(&name) {
                 if present == name || !map.contains_key(&present) {
                     map.insert(present, value.clone());
@@ -267,6 +309,13 @@ impl<'a> NameResolver<'a> {
             found.sql.clone_from(sql);
             Ok(found)
         });
+
+        for number in kept.iter().flat_map(|kept| &kept.columns) {
+            if let Some(role) = lookup::column_name(table.oid, *number) {
+                let object = (table.oid, *number);
+                self.uses.roles.push(ObjectRole { object, role });
+            }
+        }
 
         // If the text no longer parses, print its earlier parse tree, which yields the current
         // names.

@@ -19,6 +19,9 @@ errors! {
     module_columns_lost(columns: &str, table: &str, repair: &str) ERRCODE_WARNING,
         "clients can now write these columns of {table}, which its module protected: {columns}",
         "{repair}";
+    side_effect(object: &str, problem: &str, fixes: &str) ERRCODE_WARNING,
+        "{object}: {problem}",
+        "{fixes}";
     starts_at_default(column: &str, table: &str) ERRCODE_CHECK_VIOLATION,
         "a new row of {table} starts with the default of column \"{column}\"",
         "Insert the row without {column}, then change it.";

@@ -13,12 +13,35 @@ pub fn trim(text: &str) -> &str {
     text.trim_matches(is_blank)
 }
 
-/// Trims a name and converts it to Unicode NFC. Keeps trailing variation selectors and tag
-/// characters, which are invisible but belong to an emoji. A blank name is returned unchanged.
+/// Checks whether an invisible character selects the form of the last letter of `text`, as a joiner
+/// does in Malayalam, and a variation selector in Mongolian, Burmese and Chinese. A non-joiner does
+/// nothing at the end of an Arabic or Persian word.
+fn shapes_last_letter(text: &str, invisible: char) -> bool {
+    text.ends_with(|letter| match invisible {
+        '\u{200C}' => matches!(letter, '\u{900}'..='\u{DFF}'),
+        '\u{200D}' => matches!(letter, '\u{620}'..='\u{DFF}' | '\u{1820}'..='\u{18AA}'),
+        '\u{180B}'..='\u{180D}' | '\u{180F}' => matches!(letter, '\u{1820}'..='\u{18AA}'),
+        '\u{FE00}'..='\u{FE0D}' | '\u{E0100}'..='\u{E01EF}' => matches!(letter, '\u{1000}'..='\u{109F}' | '\u{3400}'..='\u{9FFF}' | '\u{20000}'..='\u{3FFFF}'),
+        _ => false,
+    })
+}
+
+/// Removes the characters at the end for which `is_removed` is true, except one that shapes the
+/// last letter.
+fn trim_word_end(text: &str, is_removed: impl Fn(char) -> bool) -> &str {
+    let word = text.trim_end_matches(is_removed);
+    match text[word.len()..].chars().next() {
+        Some(next) if shapes_last_letter(word, next) => &text[..word.len() + next.len_utf8()],
+        _ => word,
+    }
+}
+
+/// Trims a name and converts it to Unicode NFC. Keeps trailing invisible characters that belong to
+/// an emoji or a letter. A blank name is returned unchanged.
 pub fn name(text: &str) -> String {
     let ends_emoji = |c| matches!(c, '\u{FE00}'..='\u{FE0F}' | '\u{E0000}'..='\u{E0FFF}');
     let start = text.trim_start_matches(is_blank);
-    match start.trim_end_matches(|c| is_blank(c) && !ends_emoji(c)) {
+    match trim_word_end(start, |c| is_blank(c) && !ends_emoji(c)) {
         "" => text.to_owned(),
         name if name.is_ascii() => name.to_owned(),
         name => name.nfc().collect(),
@@ -52,11 +75,13 @@ pub fn slug(text: &str) -> String {
 
 /// Trims, lowercases and removes invisible characters like [`slug`], but keeps the zero-width
 /// joiners and non-joiners inside Persian and Indic words and emoji, whose spelling needs them.
+/// It also keeps the invisible characters that shape a letter.
 pub fn tag(text: &str) -> String {
     let mut tag = String::new();
-    for character in trim(text).to_lowercase().chars().map(narrow) {
+    let trimmed = trim_word_end(text.trim_start_matches(is_blank), is_blank);
+    for character in trimmed.to_lowercase().chars().map(narrow) {
         let joins = matches!(character, '\u{200C}' | '\u{200D}') && tag.ends_with(|c| matches!(c, '\u{600}'..='\u{DFF}' | '\u{2600}'..='\u{27BF}' | '\u{1F000}'..='\u{1FFFF}'));
-        if joins || !is_invisible(character) {
+        if joins || shapes_last_letter(&tag, character) || !is_invisible(character) {
             tag.push(character);
         }
     }

@@ -9,7 +9,7 @@ use super::spec::Sentences;
 use crate::attachment::argument;
 use crate::error;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
-use crate::pg::catalog::{self, columns};
+use crate::pg::catalog::{self, columns, triggers};
 use crate::pg::refusal::{Refusal, Verdict};
 use crate::pg::rows::check::CheckConstraint;
 use crate::pg::rows::row::TriggerTuple;
@@ -30,6 +30,10 @@ pub struct Constraint {
 struct CheckedTable {
     oid: pg_sys::Oid,
     constraints: Vec<Constraint>,
+    /// For a partition, the constraints of its partitioned table. Its own, such as
+    /// `state = 'open'`, do not apply to a row that an UPDATE moves away, so they are left to
+    /// PostgreSQL in an UPDATE.
+    for_updates: Vec<CheckConstraint>,
 }
 
 impl Cacheable for CheckedTable {
@@ -107,6 +111,7 @@ pub fn explain<'a>(
     let read = || CheckedTable {
         oid: table.oid(),
         constraints: constraints(table, &argument::of(trigger)),
+        for_updates: CheckConstraint::all(&catalog::open(triggers::origin(trigger))),
     };
     let known = CACHE.with(|cache| cache.get(identity.oid, read));
 
@@ -117,6 +122,11 @@ pub fn explain<'a>(
     let broken = known.constraints.iter().find(|constraint| {
         !constraint.fields.iter().all(is_unchanged)
             && !constraint.is_certainly_met(&new)
+            && (old.is_none()
+                || known
+                    .for_updates
+                    .iter()
+                    .any(|one| one.name == constraint.name))
             && !constraint.check.passes(trigger)
     });
 

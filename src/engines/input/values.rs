@@ -7,10 +7,11 @@ use super::upsert::StoredValue;
 use crate::attachment::argument;
 use crate::error;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
+use crate::pg::catalog::{Column, column_value, lookup, triggers};
 use crate::pg::refusal::{Refusal, Verdict};
+use crate::pg::rows::partition_move;
 use crate::pg::rows::row::TriggerTuple;
 use crate::pg::rows::value::MeasuredColumn;
-use crate::pg::utf8::Utf8;
 use crate::pg::{catalog, writer};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
@@ -19,12 +20,15 @@ use std::cell::OnceCell;
 pub struct RuledColumn {
     pub name: String,
     pub rule: ValueRule,
+    definition: Column,
     field: MeasuredColumn,
     stored: OnceCell<StoredValue>,
 }
 
 struct TableRules {
     oid: pg_sys::Oid,
+    /// The table that was passed to `create_value_rules`, such as the parent of a partition.
+    origin: pg_sys::Oid,
     columns: Vec<RuledColumn>,
 }
 
@@ -46,6 +50,7 @@ pub fn columns(table: &PgRelation, spec: ValueRules) -> Vec<RuledColumn> {
         .filter(|(name, _)| catalog::has_column(table, name))
         .map(|(name, rule)| RuledColumn {
             rule: ValueRule::parse(&rule),
+            definition: catalog::column(table, &name),
             field: MeasuredColumn::of(&catalog::column(table, &name)),
             stored: OnceCell::new(),
             name,
@@ -63,9 +68,14 @@ pub fn apply<'a>(
     let table = &identity.relation;
     let read = || TableRules {
         oid: table.oid(),
+        origin: triggers::origin(trigger),
         columns: columns(table, argument::of(trigger)),
     };
     let known = CACHE.with(|cache| cache.get(identity.oid, read));
+    // The row's changed values were validated in the partition that it has left.
+    if partition_move::is_arriving(trigger, known.origin) {
+        return Ok(new);
+    }
 
     let mut cleaned = Vec::new();
     for column in &known.columns {
@@ -78,8 +88,13 @@ pub fn apply<'a>(
 
         match column.rule.validate(column.field, &new) {
             Ok(None) => {}
-            _ if column.is_exempt(table, old.as_ref(), &new) => {}
-            Ok(Some(text)) => cleaned.push((column.field.stored, Utf8(text).into_datum())),
+            _ if column.is_exempt(table, known.origin, old.as_ref(), &new) => {}
+            Ok(Some(text)) => {
+                // PostgreSQL does not check a trigger's value against the column's length and
+                // domain, but the type's input function does.
+                let value = column_value::parse(&text, &column.definition);
+                cleaned.push((column.field.stored, Some(value)));
+            }
             Err(requirement) => {
                 return Err(Refusal {
                     report: error::input::refused(
@@ -110,10 +125,11 @@ impl RuledColumn {
     fn is_exempt(
         &self,
         table: &PgRelation,
+        origin: pg_sys::Oid,
         old: Option<&TriggerTuple>,
         new: &TriggerTuple,
     ) -> bool {
-        let owner = catalog::owner(table);
+        let owner = lookup::owner(origin).unwrap_or_default();
         writer::is_restore(owner)
             || match old {
                 Some(old) => {

@@ -1,8 +1,10 @@
 //! Validates the arguments of `protect_columns`, and creates or drops its triggers. A module is a
 //! schema that the extension installs, such as `forum`.
 
+use super::findings;
 use super::spec::Protection;
 use crate::attachment::locks::SetupLocks;
+use crate::attachment::table::Table;
 use crate::attachment::{check, module_script, store};
 use crate::error;
 use crate::pg::catalog::lookup::RelationName;
@@ -33,10 +35,11 @@ pub fn attach(table: Oid, protection: &Protection) {
         }
     }
 
-    if !module_script::is_running()
-        && let Some(previous) = store::read(table)
-    {
-        warn_of_module_columns(table, &previous, protection);
+    if !module_script::is_running() {
+        if let Some(previous) = store::read(table) {
+            warn_of_module_columns(table, &previous, protection);
+        }
+        findings::warn(&Table::existing(table), protection);
     }
     store::write(table, protection);
 }

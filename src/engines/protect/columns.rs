@@ -8,18 +8,25 @@
 //! | `server` | stores the default | keeps the old value | exempt |
 //! | `initial` | fails unless default | any value | exempt |
 //! | `functions` | fails unless default | fails on a change | exempt |
+//!
+//! An UPDATE that moves a row to another partition also fires the triggers of INSERT, which let the
+//! row pass.
 
 use super::spec::Protection;
 use crate::attachment::argument;
 use crate::error::{self, protect as errors};
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
-use crate::pg::catalog::{self, lookup};
+use crate::pg::catalog::{self, lookup, triggers};
 use crate::pg::rows::column_default::{ColumnDefault, DefaultEvaluator, OwnMemory};
+use crate::pg::rows::partition_move;
 use crate::pg::rows::row::{StoredColumn, TriggerTuple, is_same};
 use crate::pg::rows::upsert::WriteKind;
+use crate::pg::transaction::rollback::{self, Forget};
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, PgRelation};
+use rustc_hash::FxHashMap;
+use std::cell::RefCell;
 
 /// A table's protected columns with their types and defaults. It is cached per trigger, so that
 /// they are not looked up for each row.
@@ -28,6 +35,10 @@ struct ProtectedTable {
     /// this cache entry.
     tables: Vec<pg_sys::Oid>,
     name: String,
+    /// The table that was passed to `protect_columns`. For a partition, that is usually the
+    /// partitioned table.
+    origin: pg_sys::Oid,
+    /// The owner of `origin`. ALTER TABLE … OWNER TO leaves the partitions to their former owner.
     owner: pg_sys::Oid,
     service_role: Option<pg_sys::Oid>,
     maintained: Vec<ProtectedColumn>,
@@ -61,6 +72,22 @@ impl Cacheable for ProtectedTable {
 
 backend_state! {
     static CACHE: &'static TriggerCache<ProtectedTable> = TriggerCache::leak();
+    /// For each partition, the subtransaction of each row that was moved in with a value that no
+    /// new row may have, and whose AFTER INSERT trigger has not fired yet. That trigger cannot tell
+    /// which rows these are, so it accepts as many such rows as there are here.
+    static MOVED_IN: RefCell<FxHashMap<pg_sys::Oid, Vec<pg_sys::SubTransactionId>>> = {
+        rollback::subscribe(&Forget(forget_moves));
+        RefCell::default()
+    };
+}
+
+fn forget_moves(first: pg_sys::SubTransactionId) {
+    MOVED_IN.with_borrow_mut(|moved| {
+        moved.retain(|_, rows| {
+            while rows.pop_if(|by| *by >= first).is_some() {}
+            !rows.is_empty()
+        })
+    });
 }
 
 pub fn protect<'a>(
@@ -74,7 +101,14 @@ pub fn protect<'a>(
     let user = catalog::current_user();
     let (old, new) = TriggerTuple::old_and_new(trigger);
     let mut new = new?;
-    if catalog::has_privileges_of(user, protected.owner) {
+    // Track the owner's moves too. A foreign key's ON UPDATE CASCADE moves a row as the owner, and
+    // its AFTER triggers then fire as the client.
+    let is_moved = if identity.is_before {
+        protected.note_move(trigger, &new)
+    } else {
+        protected.take_move(&new)
+    };
+    if is_moved || catalog::has_privileges_of(user, protected.owner) {
         return Some(new.into_result());
     }
 
@@ -84,8 +118,13 @@ pub fn protect<'a>(
     match (identity.is_before, old) {
         (true, None) => protected.reset_to_defaults(&mut new, is_service),
         (true, Some(old)) => protected.keep_old_values(&old, &mut new, is_service, kind),
-        (false, _) if !is_service => protected.require_defaults(&new),
-        (false, _) => (),
+        // A BEFORE trigger also fires for an upsert that ends as an UPDATE, and resetting the value
+        // there would change `excluded` in ON CONFLICT DO UPDATE. So this is checked AFTER INSERT.
+        (false, _) => {
+            if !is_service && let Some(column) = protected.column_without_default(&new) {
+                error::raise(errors::starts_at_default(&column.name, &protected.name));
+            }
+        }
     }
     Some(new.into_result())
 }
@@ -108,9 +147,11 @@ impl ProtectedTable {
                 .collect()
         };
 
+        let origin = triggers::origin(trigger);
         ProtectedTable {
             tables: oids,
-            owner: catalog::owner(relation),
+            origin,
+            owner: catalog::owner(&catalog::open(origin)),
             service_role: catalog::role(c"service_role"),
             maintained: columns(protection.maintained),
             immutable: columns(protection.immutable),
@@ -128,6 +169,26 @@ impl ProtectedTable {
             name,
             _memory: memory,
         }
+    }
+
+    /// Returns true in a BEFORE INSERT trigger whose row comes from another partition.
+    fn note_move(&self, trigger: &PgTrigger, new: &TriggerTuple) -> bool {
+        let is_moved = partition_move::is_arriving(trigger, self.origin);
+        if is_moved && self.column_without_default(new).is_some() {
+            let by = rollback::subtransaction();
+            MOVED_IN.with_borrow_mut(|moved| moved.entry(self.tables[0]).or_default().push(by));
+        }
+        is_moved
+    }
+
+    /// Returns true in an AFTER INSERT trigger whose row counts as one of [`MOVED_IN`].
+    fn take_move(&self, new: &TriggerTuple) -> bool {
+        let partition = &self.tables[0];
+        MOVED_IN.with_borrow(|moved| moved.contains_key(partition))
+            && self.column_without_default(new).is_some()
+            && MOVED_IN
+                .with_borrow_mut(|moved| moved.get_mut(partition)?.pop())
+                .is_some()
     }
 
     /// Returns the columns whose submitted values are silently replaced: `maintained`, and also
@@ -197,23 +258,15 @@ impl ProtectedTable {
         new.replace(&kept);
     }
 
-    /// Raises an error if a row was inserted with a non-default value in an `initial` or
-    /// `functions` column. Columns that are also in `server` have already been reset.
-    ///
-    /// This runs AFTER INSERT. A BEFORE trigger also fires for an upsert that ends as an UPDATE,
-    /// and resetting the value there would change `excluded` in ON CONFLICT DO UPDATE.
-    fn require_defaults(&self, new: &TriggerTuple) {
-        let evaluator = DefaultEvaluator::new();
+    /// Returns a column of `initial` or `functions` that has another value than its default. Skips
+    /// those that are also in `server`, whose first value a trigger may choose.
+    fn column_without_default(&self, new: &TriggerTuple) -> Option<&ProtectedColumn> {
         let is_reset =
             |column: &&ProtectedColumn| self.server.iter().any(|reset| reset.name == column.name);
         let functions = self.functions.iter().map(|(column, _)| column);
         let functions = functions.filter(|column| !is_reset(column));
-        for column in self.initial.iter().chain(functions) {
-            let default = evaluator.value(&column.default);
-            if !is_same(column.stored, new.value(column.stored), default) {
-                error::raise(errors::starts_at_default(&column.name, &self.name));
-            }
-        }
+        let mut columns = self.initial.iter().chain(functions);
+        columns.find(|column| !column.has_default(new))
     }
 }
 

@@ -11,17 +11,29 @@ use crate::attachment::trigger::TriggerDefinition;
 use crate::pg::query::{self, Snapshot};
 
 const FUNCTION: &str = "protect_row";
+pub const TRIGGER: &str = "_protect_columns";
 
-/// Returns a row if some role can insert into table $1 without having its owner's privileges.
-/// `service_role` and its members count only if $2 is true. Under row-level security, any policy
-/// that covers INSERT is assumed to admit every role.
+/// Returns a row if some role can insert into table $1 without having its owner's privileges. If
+/// $3 is not NULL, the role must be able to name that column. `service_role` and its members count
+/// only if $2 is true. Under row-level security, any policy that covers INSERT is assumed to admit
+/// every role.
 const HAS_CLIENT: &str = "
 SELECT true FROM pg_class c, pg_roles r
 WHERE c.oid = $1 AND r.rolname !~ '^pg_' AND NOT pg_has_role(r.oid, c.relowner, 'USAGE')
-  AND has_any_column_privilege(r.oid, c.oid, 'INSERT')
+  AND coalesce(has_column_privilege(r.oid, c.oid, $3, 'INSERT'), has_any_column_privilege(r.oid, c.oid, 'INSERT'))
   AND (NOT c.relrowsecurity OR r.rolbypassrls OR EXISTS (SELECT FROM pg_policy WHERE polrelid = $1 AND polcmd IN ('a', '*')))
   AND ($2 OR pg_has_role(r.oid, to_regrole('service_role'), 'USAGE') IS NOT TRUE)
 LIMIT 1";
+
+impl Protection {
+    /// Checks whether a role to which the protection of `column` applies can insert into the table.
+    /// With `sent`, it must also be able to name that column in its INSERT.
+    pub(super) fn has_client(&self, table: &Table, column: &String, sent: Option<&str>) -> bool {
+        let binds_service = self.maintained.contains(column);
+        let arguments = [table.oid.into(), binds_service.into(), sent.into()];
+        Snapshot::Latest.run(|| query::is_true(HAS_CLIENT, &arguments))
+    }
+}
 
 impl FeatureSpec for Protection {
     fn engine() -> &'static Engine {
@@ -36,7 +48,7 @@ impl FeatureSpec for Protection {
         let mut add =
             |name, events| triggers.push(TriggerDefinition::per_row(name, events, FUNCTION));
         if self.columns().next().is_some() {
-            add("_protect_columns", "BEFORE INSERT OR UPDATE");
+            add(TRIGGER, "BEFORE INSERT OR UPDATE");
         }
         if !self.initial.is_empty() || !self.functions.is_empty() {
             add("_protect_initial", "AFTER INSERT");
@@ -46,10 +58,15 @@ impl FeatureSpec for Protection {
 
     fn resolve_names(&mut self, names: &mut NameResolver) {
         let before = self.clone();
-        names.marked_columns(&mut self.maintained);
-        names.marked_columns(&mut self.immutable);
-        names.marked_columns(&mut self.server);
-        names.marked_columns(&mut self.initial);
+        for (role, list) in [
+            ("maintained", &mut self.maintained),
+            ("immutable", &mut self.immutable),
+            ("server", &mut self.server),
+            ("initial", &mut self.initial),
+        ] {
+            list.iter().for_each(|name| names.note_mark(name, role));
+            names.marked_columns(list);
+        }
         names.marked_column_keys(&mut self.functions);
         if !names.uses.dropped.is_empty() {
             let dropped = self.dropped.get_or_insert_default();
@@ -70,8 +87,7 @@ impl FeatureSpec for Protection {
         for name in table.required_columns() {
             let needs_default =
                 self.columns().any(|own| *own == name) && !self.immutable.contains(&name);
-            let arguments = [table.oid.into(), self.maintained.contains(&name).into()];
-            if needs_default && Snapshot::Latest.run(|| query::is_true(HAS_CLIENT, &arguments)) {
+            if needs_default && self.has_client(table, &name, None) {
                 let text = format!(
                     "column \"{name}\" of {} is NOT NULL and has no default, so a client's INSERT fails",
                     table.name

@@ -7,7 +7,7 @@
 //!
 //! [`attach`] stores the column lists ([`spec`]) as the argument of the triggers, and [`columns`]
 //! enforces them. [`feature`] keeps them valid through migrations, and [`findings`] reports columns
-//! that a migration left unprotected.
+//! that a migration left unprotected, and triggers and upserts that the protection defeats.
 
 mod attach;
 mod columns;

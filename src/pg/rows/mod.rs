@@ -3,8 +3,9 @@
 //!
 //! Row triggers use [`row`], and statement triggers [`changed_rows`] or [`sent_rows`].
 //! [`transition_tables`], [`row_set`] and [`argument_rows`] make rows readable in SQL.
-//! [`moved_rows`], [`referential_action`], [`reused_key`] and [`upsert`] detect situations that
-//! PostgreSQL does not report to a trigger. Most other files convert or measure values.
+//! [`moved_rows`], [`partition_move`], [`referential_action`], [`reused_key`] and [`upsert`] detect
+//! situations that PostgreSQL does not report to a trigger. Most other files convert or measure
+//! values.
 
 pub mod argument_rows;
 pub mod array;
@@ -17,6 +18,7 @@ pub mod jsonb_format;
 pub mod jsonb_text;
 pub mod materialized;
 pub mod moved_rows;
+pub mod partition_move;
 pub mod referential_action;
 pub mod reused_key;
 pub mod row;

@@ -24,6 +24,10 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use std::cell::RefCell;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
+/// `MovedPartitionsOffsetNumber`, which a moved row has in `t_ctid` instead of a link to its next
+/// version.
+pub(super) const MOVED: pg_sys::OffsetNumber = 0xfffd;
+
 /// A statement of the transaction, and a table that it writes.
 type StatementWrite = (CommandId, Oid);
 
@@ -93,9 +97,6 @@ fn with_notes<T>(table: &PgRelation, work: impl FnOnce(&mut Notes, StatementWrit
 }
 
 fn note_if_moved(trigger: &PgTrigger, partition: &PgRelation) {
-    /// `MovedPartitionsOffsetNumber`, which a moved row has in `t_ctid` instead of a link to its
-    /// next version.
-    const MOVED: pg_sys::OffsetNumber = 0xfffd;
     let data = trigger.trigger_data();
     // SAFETY: a row trigger has its row as a heap tuple, and in a slot of the partition.
     let row = unsafe {
