@@ -11,8 +11,8 @@ use crate::error::{self, attachment as errors};
 use crate::pg::catalog::base_type;
 use crate::pg::catalog::trigger_path::TriggerPath;
 use crate::pg::catalog::unpinned::{self, TableWrite};
-use crate::pg::catalog::{lookup, operators};
-use crate::pg::query::{self, Snapshot};
+use crate::pg::catalog::{lookup, operators, quote_ident};
+use crate::pg::query::{self, Record, Snapshot};
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
 use std::collections::BTreeSet;
@@ -61,10 +61,13 @@ pub struct ProblemCollector<'a> {
     pub problems: Vec<Problem>,
 }
 
+/// Returns whether role $2 may insert into table $1, and the role's name if it cannot use the
+/// table's schema.
 const MAY_INSERT: &str = "
-SELECT has_any_column_privilege($2, oid, 'INSERT') AND has_schema_privilege($2, relnamespace, 'USAGE')
+SELECT has_any_column_privilege($2, oid, 'INSERT')
        AND (NOT relrowsecurity OR pg_has_role($2, relowner, 'USAGE') OR (SELECT rolbypassrls FROM pg_roles r WHERE r.oid = $2)
-            OR EXISTS (SELECT FROM pg_policy WHERE polrelid = $1 AND polcmd IN ('a', '*')))
+            OR EXISTS (SELECT FROM pg_policy WHERE polrelid = $1 AND polcmd IN ('a', '*'))),
+       CASE WHEN NOT has_schema_privilege($2, relnamespace, 'USAGE') THEN $2::regrole::text END
 FROM pg_class WHERE oid = $1";
 
 /// Returns a row if type $1 can be assigned to a column of type $2. Any type can be assigned to a
@@ -142,12 +145,18 @@ impl ProblemCollector<'_> {
 
     /// Expects that the owner of the feature's table may insert into `other`.
     pub fn expect_insert_privilege(&mut self, other: &Table) {
-        if Snapshot::Latest
-            .run(|| query::values::<bool>(MAY_INSERT, &[other.oid.into(), self.table.owner.into()]))
-            == [false]
-        {
-            let names = [self.table, other].map(|table| table.name.to_string());
-            self.refuse(errors::may_not_write(&names[0], &names[1]));
+        let arguments = [other.oid.into(), self.table.owner.into()];
+        let read = |row: &Record| (row.get::<bool>(1), row.get::<String>(2));
+        let found = Snapshot::Latest.run(|| query::rows(MAY_INSERT, &arguments, read));
+
+        let [table, written] = [self.table, other].map(|table| table.name.to_string());
+        match &found[..] {
+            [(Some(false), _)] => self.refuse(errors::may_not_write(&table, &written)),
+            [(_, Some(owner))] => {
+                let schema = quote_ident(&other.name.schema);
+                self.refuse(errors::may_not_use_schema(&table, &written, &schema, owner));
+            }
+            _ => (),
         }
     }
 

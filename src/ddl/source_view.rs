@@ -4,6 +4,7 @@
 //! Views reference columns by number. If a migration renames `salaries.amount` to `old_amount` and
 //! adds a new `amount`, the view still reads the old column, which this file calls *replaced*.
 
+use crate::attachment::names::is_replaced;
 use crate::attachment::store::Attachment;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::view_columns::{self, ReadColumn};
@@ -97,11 +98,7 @@ impl ViewColumn {
         } else {
             self.table.find_table()
         };
-        let Some(table) = namesake else {
-            return false;
-        };
-        lookup::column_number(table, &self.name)
-            .is_some_and(|number| (table, number) != self.object)
+        namesake.is_some_and(|table| is_replaced(table, &self.name, |column| column == self.object))
     }
 
     fn title(&self) -> String {

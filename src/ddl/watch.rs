@@ -13,7 +13,7 @@
 use super::dropped_tables;
 use super::source_view::SourceView;
 use crate::attachment::feature::{DdlChange, UnseenChange};
-use crate::attachment::names::{NameHistory, UsedObjects};
+use crate::attachment::names::{NameHistory, ObjectRole, UsedObjects};
 use crate::attachment::problem::{Problem, ProblemLevel};
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::{check, partitions};
@@ -24,6 +24,7 @@ use crate::pg::catalog::quote_ident;
 use crate::pg::query;
 use crate::pg::trees::ddl_command::{DdlAction, DdlCommand, DdlTarget};
 use pgrx::pg_sys::Oid;
+use pgrx::pg_sys::panic::ErrorReport;
 use rustc_hash::FxHashSet;
 
 #[derive(Clone)]
@@ -55,24 +56,29 @@ pub struct Watch {
     is_dropped: bool,
     /// The parts that were removed because DROP … CASCADE dropped a table that they need.
     detached: Vec<Attachment>,
+    /// A table or column that has taken one of the stored names, although it had another role in
+    /// this kind of feature.
+    pub usurper: Option<(Oid, i16)>,
+    /// The `usurper` from before a create call that has changed only other parts.
+    earlier_usurper: Option<(Oid, i16)>,
 }
 
 /// How broken an attachment is: (stored names that do not resolve, all problems). (1, 1) is worse
 /// than (0, 3), because an unresolved name prevents the search for other problems.
 type Damage = (usize, usize);
 
-/// Returns the attachment's problems for which `counts` is true: their totals, and each message
+/// Returns the attachment's problems for which `counts` is true: their totals, and each problem
 /// with the index of its part.
 fn problems(
     attachment: &Attachment,
     counts: impl Fn(&Problem) -> bool,
-) -> (Damage, Vec<(usize, String)>) {
+) -> (Damage, Vec<(usize, Problem)>) {
     let mut all = Vec::new();
     for (i, part) in attachment.detachable_parts().iter().enumerate() {
         let problems = check::problems_without_warnings(part, None)
             .into_iter()
             .filter(&counts);
-        all.extend(problems.map(|problem| (i, problem.cause.to_string())));
+        all.extend(problems.map(|problem| (i, problem)));
     }
 
     let missing = if all.is_empty() {
@@ -94,12 +100,16 @@ fn without(tables: &[Oid], others: &[Oid]) -> Vec<Oid> {
 
 /// Rejects the migration with an error whose hint shows the part's detach call.
 pub fn refuse(part: &Attachment, problem: &str) -> ! {
+    error::raise(refusal(part, problem))
+}
+
+fn refusal(part: &Attachment, problem: &str) -> ErrorReport {
     let title = part.title();
     let detach_call = part.detach_call();
-    error::raise(match part.engine.cost_of_detaching {
+    match part.engine.cost_of_detaching {
         Some(cost) => errors::breaks_at_a_cost(&title, problem, cost, &detach_call),
         None => errors::breaks(&title, problem, &detach_call),
-    })
+    }
 }
 
 impl Watch {
@@ -121,6 +131,8 @@ impl Watch {
             unseen: UnseenChange::Nothing,
             is_dropped: false,
             detached: Vec::new(),
+            usurper: None,
+            earlier_usurper: None,
         }
     }
 
@@ -129,6 +141,7 @@ impl Watch {
     /// The state from before the migration, and any pending recount, are kept.
     pub fn resume(&mut self, now: Attachment) {
         if now.triggers != self.last.triggers {
+            let earlier_usurper = self.remaining_usurper(&now);
             let fresh = Watch::new(now);
             *self = Watch {
                 first: self.first.clone(),
@@ -136,6 +149,7 @@ impl Watch {
                 tolerated: self.tolerated.min(fresh.tolerated),
                 unseen: self.unseen,
                 detached: self.detached.clone(),
+                earlier_usurper,
                 ..fresh
             };
         }
@@ -289,9 +303,60 @@ impl Watch {
         self.partitions = present;
     }
 
-    /// If the attachment is more broken than before the migration, returns a broken part and its
-    /// problem.
-    pub fn new_problem(&self) -> Option<(Attachment, String)> {
+    /// Returns a table or column that has taken one of the stored names, if this attachment or one
+    /// of the same kind in `others` already used it for something else.
+    pub fn find_usurper<'a>(&self, others: impl Iterator<Item = &'a Watch>) -> Option<(Oid, i16)> {
+        let mut gained = self.uses.roles.clone();
+        gained.retain(|role| !self.base_uses.roles.contains(role));
+        if gained.is_empty() {
+            return None;
+        }
+
+        let is_alike = |other: &&Watch| {
+            std::ptr::eq(other.last.engine, self.last.engine)
+                && (other.last.reload()).is_some_and(|now| now.triggers == other.last.triggers)
+        };
+        let of_others = others
+            .filter(is_alike)
+            .flat_map(|other| &other.base_uses.roles);
+        let mut known = of_others.chain(&self.base_uses.roles);
+        let taken = known.find(|old| {
+            let is_other_role = |new: &ObjectRole| new.object == old.object && new.role != old.role;
+            gained.iter().any(is_other_role)
+        });
+        Some(taken?.object)
+    }
+
+    /// Returns the `usurper`, unless create calls have since replaced all parts. After the renames,
+    /// a migration may add a third rollup to the table, which leaves the other two misdirected.
+    fn remaining_usurper(&self, now: &Attachment) -> Option<(Oid, i16)> {
+        let usurper = self.usurper.or(self.earlier_usurper)?;
+        let former = self.last.detachable_parts();
+        let parts = now.detachable_parts();
+        let is_kept =
+            |part: &Attachment| former.iter().any(|old| old.spec.text() == part.spec.text());
+        (now.triggers == self.last.triggers || parts.len() > 1 && parts.iter().any(is_kept))
+            .then_some(usurper)
+    }
+
+    /// Rejects a migration whose chained renames have pointed the feature at the wrong table or
+    /// column.
+    pub fn refuse_usurper(&self) {
+        if let Some(now) = self.last.reload()
+            && let Some((table, number)) = self.remaining_usurper(&now)
+            && let Some(table_name) = RelationName::of(table)
+        {
+            let holder = match lookup::column_name(table, number) {
+                Some(column) => format!("column \"{column}\" of {table_name}"),
+                None => format!("table {table_name}"),
+            };
+            error::raise(errors::chained_renames(&self.first.title(), &holder));
+        }
+    }
+
+    /// If the attachment is more broken than before the migration, returns the error that rejects
+    /// the migration.
+    pub fn new_problem(&self) -> Option<ErrorReport> {
         let now = self.last.reload()?;
         // A missing trigger normally rejects no migration, because a bulk load may drop it
         // temporarily. But if a referenced table such as `posts` was replaced by a copy, the copy
@@ -313,7 +378,21 @@ impl Watch {
         } else {
             present
         };
-        Some((parts.get(*part)?.clone(), problem.clone()))
+        let refusal = refusal(parts.get(*part)?, &problem.cause.to_string());
+
+        // Begin the hint with the problem's own, which keeps the feature. That of a missing column
+        // is about a misspelled argument, and does not apply to a migration.
+        match &problem.level {
+            ProblemLevel::Refuses(own) if damage.0 == 0 => {
+                let hint = format!(
+                    "{}\nOr remove the feature. {}",
+                    own.hint().unwrap_or_default(),
+                    refusal.hint()?
+                );
+                Some(refusal.set_hint(hint))
+            }
+            _ => Some(refusal),
+        }
     }
 
     /// Rejects a migration in which a copy took the name of a table or column, and the feature did

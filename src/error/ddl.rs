@@ -11,6 +11,9 @@ errors! {
     breaks_at_a_cost(engine: &str, problem: &str, cost: &str, detach_call: &str) ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST,
         "this migration breaks the {engine}: {problem}",
         "{cost} If you accept that, run this before the migration: {detach_call}";
+    chained_renames(title: &str, holder: &str) ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST,
+        "this migration breaks the {title}: it would switch to {holder}, which had another role in this kind of feature before it got that name",
+        "Run each rename in a transaction of its own.";
     suspended(engine: &str, problem: &str, detach_call: &str) ERRCODE_WARNING,
         "the {engine} has stopped: {problem}",
         "Repeat the call that configured this feature, or remove it: {detach_call}";

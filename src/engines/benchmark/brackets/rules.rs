@@ -7,6 +7,7 @@
 
 use super::existing;
 use crate::attachment::feature::ViewRules;
+use crate::attachment::names::is_replaced;
 use crate::attachment::stored_rules::{self, RuleKey, StoredRule};
 use crate::attachment::table::Table;
 use crate::pg::catalog::lookup::{self, RelationName};
@@ -111,11 +112,8 @@ pub fn losses(rule: &StoredRule) -> Vec<ViewLoss> {
         let mut replaced = Vec::new();
         if read.iter().any(|column| column.relation == table.oid) {
             for name in &rule.former_columns {
-                if let Some(number) = lookup::column_number(table.oid, name)
-                    && !read
-                        .iter()
-                        .any(|one| (one.relation, one.number) == (table.oid, number))
-                {
+                let is_read = |column| read.iter().any(|one| (one.relation, one.number) == column);
+                if is_replaced(table.oid, name, is_read) {
                     replaced.push(FormerName::Column(name.clone()));
                 }
             }
