@@ -76,9 +76,9 @@ const EARLIER_TRIGGERS: &str = r"
 SELECT t.table_id::regclass::text, t.trigger_name::text
 FROM @triggers@ t JOIN pg_proc f ON f.oid = t.function_id
 WHERE t.table_id = ANY ($1) AND t.trigger_name < $2::name AND t.is_before_row AND NOT t.is_inherited
-  AND regexp_split_to_array(lower(f.prosrc || ' ' || replace(encode(t.arguments, 'escape'), '\000', ' ')), '\W+')
-      && lower((CASE WHEN t.is_on_insert THEN $3 END || CASE WHEN t.is_on_update THEN $4 END)::text)::text[]
-ORDER BY 1, 2";
+  AND EXISTS (SELECT FROM unnest(CASE WHEN t.is_on_insert THEN $3 END || CASE WHEN t.is_on_update THEN $4 END) AS name
+              WHERE f.prosrc || replace('\000' || encode(t.arguments, 'escape'), '\000', ' ')
+                    ~* ('\m' || regexp_replace(name, '\W', '.', 'g') || '(?!\w)'))";
 
 /// Reports the triggers whose changes are mistaken for the client's. For example, `"Article_touch"`
 /// sorts before `_protect_columns`, which then discards its `updated_at`.

@@ -2,6 +2,7 @@
 -- A migration gives a column or table a new name, and passes the old name to one that has another
 -- role in the same kind of feature.
 \ir ../session.sql
+SET client_min_messages = error;
 CREATE TABLE people (id int PRIMARY KEY, written int NOT NULL DEFAULT 0, owned int NOT NULL DEFAULT 0, extra int NOT NULL DEFAULT 0);
 CREATE TABLE teams (LIKE people INCLUDING ALL);
 CREATE TABLE papers (id int PRIMARY KEY, user_id int, owner_id int, hidden boolean, spam boolean, email text, phone text, note text,
@@ -38,3 +39,6 @@ INSERT INTO people VALUES (1), (2);
 INSERT INTO papers (id, author_id, user_id, former_pin, pin) VALUES (1, 1, 2, 'secret', 'secret');
 SELECT test.equal(string_agg(people::text, ' ' ORDER BY id), '(1,1,0,0) (2,0,1,0)') FROM people;
 SELECT test.holds(new_data::text !~ 'secret', 'the exclusion covers both columns') FROM public_audit.audit_log;
+SELECT test.equal(count(*), 1, 'reports of the reused name') FROM community_core.status() WHERE check_name = 'rule_lost' AND detail ~ '"user_id"';
+SELECT community_core.forget_rules('papers');
+SELECT test.equal(count(*), 0, 'reports') FROM community_core.status() WHERE check_name = 'rule_lost' AND level <> 'ok';
