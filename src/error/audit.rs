@@ -199,9 +199,15 @@ errors! {
     malformed_claims(table: &str) ERRCODE_WARNING,
         "the entries about {table} have no actor, because request.jwt.claims is not a JSON object with the key \"sub\"",
         "Set it to an object such as {{\"sub\": \"7\"}}. This session gets no further warning.";
-    log_of_itself(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
-        "audit log {table} cannot record its own changes",
-        "Pass the table to audit first and the log second.";
+    audited_log(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "cannot audit {table}, because it belongs to an audit log, and the copies of its entries could not be erased",
+        "Pass one of your own tables as the table to audit. community_core.verify_audit detects changes to a log.";
+    log_is_audited(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "table {table} cannot become an audit log while it is audited, because the copies of its entries could not be erased",
+        "Call community_core.stop_audit_changes({table}) first." quoting table;
+    bypassed_by_parent(table: &str, parent: &str) ERRCODE_WARNING,
+        "writes to {table} through its parent table {parent} are not logged",
+        "Audit the parent with community_core.audit_changes({parent})." quoting parent;
     empty_checkpoint() ERRCODE_INVALID_PARAMETER_VALUE,
         "the checkpoint is empty, so nothing can be compared with it",
         "Pass the text that community_core.audit_checkpoint returned.";
@@ -246,7 +252,7 @@ errors! {
         "Call community_core.stop_audit_changes({table}) first." quoting table;
     not_recorded(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "the changes of table {table} are not recorded",
-        "Audit the table by listing it in community_core.audit_tables.";
+        "Pass an audited table, not its log. To audit a table, list it in community_core.audit_tables.";
     missing_excluded(table: &str, column: &str) ERRCODE_UNDEFINED_COLUMN,
         "the recording of {table} excludes column \"{column}\", which no longer exists",
         "Call community_core.audit_changes again with the current names in exclude.";

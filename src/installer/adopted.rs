@@ -9,7 +9,8 @@
 use super::adoption::table_access::{self, Access};
 use super::adoption::usage::TableUsage;
 use super::adoption::{addresses, confirmation, former_policies, open_columns, superseded};
-use super::compare::describe::{FactKey, SchemaDescription};
+use super::compare::describe::{FactKey, SchemaDescription, describe};
+use super::compare::difference::{Deviation, compare};
 use super::compare::kind::ObjectKind;
 use super::registry::{self, ObjectOrigin, objects, record_objects};
 use super::upgrading::migration;
@@ -38,7 +39,7 @@ pub static MODULE_ACCESS: OptionDefinition = OptionDefinition {
     name: table_access::OPTION,
     accepts: "on, off or trusted",
     default: None,
-    description: "With `on`, app roles get the module's policies, grants and functions for an adopted table, which cover your own columns too. A table that has such columns at its adoption starts with `off`. If it also decides who has access and has rows, the module withholds all access from app roles until you confirm the rows with `on`, or with `trusted`, which keeps the table closed. Its jobs and its functions for workers and sign-ins do not run until then. A table that the module created takes only `on`, which accepts that the columns you add to it are open.",
+    description: "With `on`, app roles get the module's policies, grants and functions for an adopted table, which cover your own columns too. A table that has such columns at its adoption, or grants on single columns, starts with `off`. If a table with your own columns decides who has access and has rows, the module withholds all access from app roles until you confirm the rows with `on`, or with `trusted`, which keeps the table closed. Its jobs and its functions for workers and sign-ins do not run until then. A table that the module created takes only `on`, which accepts that the columns you add to it are open.",
     applies: |table| access(table).is_some(),
     parse: |value| parse(value).map(|access| access.name().to_owned()),
     changed: |_, _| (),
@@ -171,6 +172,29 @@ pub fn set_access(table: Oid, value: Option<&str>) {
     });
 }
 
+/// Returns the first change to the module in `schema` by which the owner may have restricted
+/// access, and which `install_module()` would undo. That includes a changed function, because a
+/// policy may call it, and a changed table, which may force row-level security.
+pub fn first_restriction(schema: &str) -> Option<String> {
+    use ObjectKind::*;
+    let recorded = objects(schema, ObjectOrigin::Module);
+    let found = describe(schema);
+    let mut differences = compare(&recorded, &found).into_iter();
+    let restriction = differences.find(|one| match one.key.kind {
+        Grant | FunctionGrant | Policy | View => true,
+        Table | Function | Trigger => one.what == Deviation::Changed,
+        _ => false,
+    });
+
+    // `compare` ignores the grants on the schema.
+    let mut usage = recorded.of_kind(SchemaGrant).map(|(key, _)| key.clone());
+    let key = restriction.map(|one| one.key);
+    Some(
+        key.or_else(|| usage.find(|key| found.get(key).is_none()))?
+            .to_string(),
+    )
+}
+
 /// A module that waits for the owner to confirm the rows of adopted tables.
 pub struct UnconfirmedModule {
     pub schema: String,
@@ -259,8 +283,12 @@ fn default_access(usage: TableUsage) -> Option<Finding> {
             ]))
         }
         Access::Withheld if table_access::with_openings(usage.before).contains(&usage.table) => {
-            let detail = "the table has columns of your own, so the module gives app roles no access until its option module_access is on";
-            let detail = detail.to_owned() + table_access::admin_warning(usage);
+            let detail = format!(
+                "the table has {}, so the module gives app roles no access until its option module_access is on{}",
+                table_access::private_columns(usage)
+                    .map_or("had private columns".to_owned(), |found| found.reason),
+                table_access::admin_warning(usage)
+            );
             Some(Finding::new(Severity::Ok, table, detail))
         }
         _ => None,

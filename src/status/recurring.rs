@@ -21,6 +21,7 @@ pub fn queue_checks() -> Vec<String> {
 pub struct ModuleCheck {
     pub name: String,
     pub query: String,
+    pub schema: String,
 }
 
 pub fn module_checks() -> Vec<ModuleCheck> {
@@ -28,6 +29,7 @@ pub fn module_checks() -> Vec<ModuleCheck> {
     query::rows(&query, &[], |row| ModuleCheck {
         name: row.required(1),
         query: row.required(2),
+        schema: row.required(3),
     })
 }
 

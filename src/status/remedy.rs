@@ -88,7 +88,7 @@ fn row_with_best_fixes<'a>(row: &StatusRow, rows: &'a [StatusRow]) -> Option<&'a
     let is_only_off = |finding: &Finding| finding.causes.iter().all(Cause::is_disabled_trigger);
 
     // If all causes are triggers of a module, prefer the check `rules`, whose `install_module()`
-    // restores them, unless that call would also restore revoked grants.
+    // restores them, unless that call would also undo the owner's restrictions.
     let of_module = of("rules").find(|StatusRow { finding: rules, .. }| {
         let mut triggers = own.causes.iter().map(Cause::trigger);
         matches!(rules.fixes[..], [Fix::Repair(_)])

@@ -109,6 +109,9 @@ fn create_audit_log(
 ) {
     let _snapshot = Snapshot::PerQuery.enter();
     let log = required(log, "log").oid();
+    if find::log_name_of(log).is_some() && !find::is_log_or_side_table(log) {
+        crate::error::raise(crate::error::audit::log_is_audited(&log::table_name(log)));
+    }
     create::create(
         log,
         chain_by.map(|names| names.0),

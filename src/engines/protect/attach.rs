@@ -3,12 +3,13 @@
 
 use super::findings;
 use super::spec::Protection;
+use crate::attachment::feature::FeatureHooks;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
-use crate::attachment::{check, module_script, store};
+use crate::attachment::{check, fix, module_script, store};
 use crate::error;
+use crate::pg::catalog;
 use crate::pg::catalog::lookup::RelationName;
-use crate::pg::catalog::{self, quote_literal};
 use crate::state::module_tables;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
@@ -62,9 +63,9 @@ pub fn detach(table: Oid) -> bool {
 /// columns that `previous` protected. The module's policies rely on that protection.
 fn warn_of_module_columns(table: Oid, previous: &Protection, new: &Protection) {
     let name = RelationName::of(table).unwrap_or_default();
-    let Some(module) = module_tables::installed_module(&name) else {
+    if module_tables::installed_module(&name).is_none() {
         return;
-    };
+    }
 
     let mut lost = module_tables::columns(&name);
     lost.retain(|column| {
@@ -72,12 +73,11 @@ fn warn_of_module_columns(table: Oid, previous: &Protection, new: &Protection) {
             || previous.guards_update(column) && !new.guards_update(column)
     });
 
-    if !lost.is_empty() {
-        let repair = format!(
-            "SELECT community_core.install_module({}, {})",
-            quote_literal(&module),
-            quote_literal(&name.schema)
-        );
+    // The hint is not `install_module`, which would also reset the owner's grants and policies.
+    if !lost.is_empty()
+        && let Some(call) = previous.create_call(&Table::existing(table))
+    {
+        let repair = fix::select(&call);
         error::protect::module_columns_lost(&lost.join(", "), &name.to_string(), &repair)
             .report(PgLogLevel::WARNING);
     }

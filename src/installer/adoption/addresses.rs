@@ -10,6 +10,7 @@ use crate::installer::topics::definition::Module;
 use crate::pg::catalog::{self, quote_qualified};
 use crate::pg::context::with_settings;
 use crate::pg::query;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use serde_json::json;
 
 const MODULE: &str = "tenancy";
@@ -53,7 +54,10 @@ pub fn leak(module: &Module, usage: TableUsage, grantee: Option<&str>) -> Option
             (c"request.jwt.claim.role", role),
             (c"request.jwt.claim.sub", person.unwrap_or_default()),
         ];
-        with_settings(&settings, || count(usage.schema, &rows))
+        // If the policy raises an error for these claims, the stranger's own query fails too.
+        with_settings(&settings, || {
+            attempt_unless_locked(|| count(usage.schema, &rows)).ok()?
+        })
     };
 
     let mut strangers = [("anon", None), ("authenticated", Some(STRANGER))].into_iter();

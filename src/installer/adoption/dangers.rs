@@ -202,9 +202,10 @@ impl NewAdoption<'_> {
 
     fn recounted(&self) -> Vec<InstallFinding> {
         let recount = |key: FactKey| {
-            let rows = self.rows_with(&key, "<> 0")?;
+            // Compare as text, because a rollup such as `last_purchase_date` can have any type.
+            let rows = self.rows_with(&key, "::text !~ '^[0.]+$'")?;
             let detail = format!(
-                "column {} of table {} becomes a counter, so its values in {rows} rows are replaced by a recount",
+                "column {} of table {} becomes a rollup, so its values in {rows} rows are replaced by a recount",
                 key.name, key.relation
             );
             Some(InstallEffect::Overwrite.of(&key, detail))
@@ -232,8 +233,8 @@ impl NewAdoption<'_> {
         MOVED_COLUMNS.into_iter().filter_map(moved).collect()
     }
 
-    /// Counts the rows of an adopted table whose column passes `test`, such as `<> 0`. Returns
-    /// `None` if there are none, or if the column does not exist.
+    /// Counts the rows of an adopted table whose column passes `test`. Returns `None`
+    /// if there are none, or if the column does not exist.
     fn rows_with(&self, column: &FactKey, test: &str) -> Option<i64> {
         if self.found.get(column).is_none() || !self.tables.contains(&column.relation) {
             return None;

@@ -14,7 +14,7 @@ use crate::installer::topics::definition::Module;
 use crate::installer::topics::placeholders::in_schema;
 use crate::pg::catalog::{self, lookup, quote_ident};
 use crate::pg::query::{self, Unpinned};
-use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, sql_error_code};
 use pgrx::PgSqlErrorCode::*;
 use pgrx::prelude::*;
 use std::collections::HashSet;
@@ -163,7 +163,10 @@ pub fn in_rows(
 
         let (code, breaking) = violating_rows(key, rule, expected, found)?;
         let rows = with_missing_columns(table, rule, expected, found)?;
-        let count = count(schema, &format!("SELECT FROM {rows} {breaking}"))?;
+        // The query fails if the rule needs a function or type that is not installed yet. No
+        // violation goes unnoticed, because PostgreSQL checks the rows when the rule is added.
+        let query = format!("SELECT FROM {rows} {breaking}");
+        let count = attempt_unless_locked(|| count(schema, &query)).ok()??;
 
         let detail = match key.kind {
             ObjectKind::NotNull => format!(
@@ -191,13 +194,16 @@ fn is_widened(rule: &FactKey, found: &SchemaDescription) -> bool {
         && found.get(&organization).is_some()
 }
 
-/// Counts the rows of a query. Returns `None` if it has none or fails, for example because it calls
-/// a function that is not installed yet.
+/// Counts the rows of a query, or returns `None` if it has none. Raises any error except a missing
+/// privilege, because a table of another role is reported as an obstacle.
 pub fn count(schema: &str, query: &str) -> Option<i64> {
     let query = format!("SELECT pg_catalog.count(*) FROM ({query}) AS counted");
     let count = || query::value::<i64>(Unpinned(&query), &[]);
-    let count = in_schema(schema, || attempt_unless_locked(count)).ok()?;
-    count.filter(|count| *count > 0)
+    match in_schema(schema, || attempt(count)) {
+        Ok(count) => count.filter(|count| *count > 0),
+        Err(failure) if sql_error_code(&failure) == ERRCODE_INSUFFICIENT_PRIVILEGE => None,
+        Err(failure) => failure.rethrow(),
+    }
 }
 
 /// Checks whether the module calls `create_canonical_pair()` on the table, which stores two ids in

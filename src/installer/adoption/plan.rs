@@ -10,6 +10,7 @@ use crate::installer::apply::install::{
 use crate::installer::compare::describe::{FactKey, SchemaDescription, describe};
 use crate::installer::compare::difference::compare;
 use crate::installer::compare::kind::ObjectKind;
+use crate::installer::registry;
 use crate::installer::topics::definition::{IDENTITY_SCHEMA, Module};
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights::as_state_owner;
@@ -35,6 +36,8 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
     let add =
         |name| InstallEffect::Add.of(&FactKey::of(ObjectKind::Schema, "", name), String::new());
     let new_schemas: Vec<_> = new_schemas.map(add).collect();
+
+    let gets_usage = schema_exists(schema) && registry::installed(schema).is_none();
 
     let installed = match attempt(|| prepare(module, schema)) {
         Ok(installed) => installed,
@@ -93,6 +96,12 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
     findings.extend(superseded.facts.iter().map(until_removal));
 
     findings.extend(new_schemas);
+    for (key, _) in expected.of_kind(ObjectKind::SchemaGrant) {
+        if gets_usage && found.get(key).is_none() {
+            let detail = "with USAGE on the schema, the role can also use your objects in it on which it has privileges";
+            findings.push(InstallEffect::Add.of(key, detail.to_owned()));
+        }
+    }
     findings.extend(differences.into_iter().map(|difference| {
         let effect = if difference.actual.is_some() {
             InstallEffect::Replace

@@ -24,7 +24,7 @@ pub fn warning(usage: TableUsage) -> Option<InstallFinding> {
             && definition.starts_with("CHECK (role = ")
             && literals.any(|role| !["admin", "member"].contains(&role))
     });
-    let others = format!("SELECT FROM {table} WHERE role NOT IN ('admin', 'member') LIMIT 1");
+    let others = format!("SELECT FROM {table} WHERE role::text NOT IN ('admin', 'member') LIMIT 1");
     if !allows_others && count(usage.schema, &others).is_none() {
         return None;
     }

@@ -15,16 +15,18 @@ use super::finding::{InstallEffect, InstallFinding};
 use super::open_columns;
 use super::usage::TableUsage;
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
+use crate::installer::compare::facts::Grant;
 use crate::installer::compare::kind::ObjectKind;
 use crate::pg::catalog::{self, columns, quote_ident, quote_literal, quote_qualified};
+use crate::pg::query;
 use std::collections::BTreeSet;
 
 pub const OPTION: &str = "module_access";
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum Access {
-    /// Closed by default: the option is not set, and the table had the application's own columns at
-    /// its adoption, or when the option was last reset.
+    /// Closed by default: the option is not set, and the table had [`private_columns`] at its
+    /// adoption, or when the option was last reset.
     Withheld,
     /// Open by default: the option is not set, and the table had only the module's columns, or a
     /// release before 0.6.0 adopted it.
@@ -62,7 +64,7 @@ impl Access {
     }
 
     pub fn default_for(usage: TableUsage) -> Access {
-        if own_columns(usage).is_empty() {
+        if private_columns(usage).is_none() {
             Access::Given
         } else {
             Access::Withheld
@@ -99,6 +101,41 @@ pub fn own_columns(usage: TableUsage) -> Vec<String> {
         .unwrap_or_default();
     let own = all.iter().filter(|column| !defined.contains(&column.name));
     own.map(|column| quote_ident(&column.name)).collect()
+}
+
+/// Selects the columns of table $1 on which PUBLIC, an app role, or a role that shares privileges
+/// with an app role has a grant of its own.
+const GRANTED_COLUMNS: &str = "
+SELECT quote_ident(attname) FROM pg_attribute WHERE attrelid = $1 AND NOT attisdropped AND EXISTS (
+    SELECT FROM aclexplode(attacl) g, pg_roles r WHERE r.rolname IN ('anon', 'authenticated')
+       AND (g.grantee = 0 OR pg_has_role(r.oid, g.grantee, 'USAGE') OR pg_has_role(g.grantee, r.oid, 'USAGE')))
+ORDER BY attnum";
+
+/// Why a table starts closed, as words for messages.
+pub struct PrivateColumns {
+    /// Follows "the table has".
+    pub reason: String,
+    /// The columns that the module's grants on the whole table would expose.
+    exposed: String,
+}
+
+/// Returns `None` unless the table has columns of the application, or grants on single columns,
+/// such as SELECT on `first_name` but not on `phone_e164`.
+pub fn private_columns(usage: TableUsage) -> Option<PrivateColumns> {
+    let own = own_columns(usage).join(", ");
+    if !own.is_empty() {
+        return Some(PrivateColumns {
+            reason: format!("columns of your own ({own})"),
+            exposed: format!("your columns {own}"),
+        });
+    }
+
+    let table = catalog::find(usage.schema, usage.table)?;
+    let granted = query::values::<String>(GRANTED_COLUMNS, &[table.into()]).join(", ");
+    (!granted.is_empty()).then(|| PrivateColumns {
+        reason: format!("grants on single columns ({granted})"),
+        exposed: "all columns".to_owned(),
+    })
 }
 
 /// Checks whether the description has the table outside `<schema>_private`. This looks for its
@@ -203,8 +240,8 @@ pub fn both_choices(usage: TableUsage) -> String {
 }
 
 /// Describes what app roles can reach in a table that is open by default: the application's own
-/// columns, rows that its row-level security used to hide, and site-wide roles in tenancy's
-/// `profiles`. Returns `None` if there is none of these.
+/// columns, columns and rows that its grants or row-level security used to hide, and site-wide
+/// roles in tenancy's `profiles`. Returns `None` if there is none of these.
 pub fn exposure(usage: TableUsage, before: &SchemaDescription) -> Option<String> {
     let openings = usage.openings();
     if openings.is_empty() {
@@ -214,6 +251,18 @@ pub fn exposure(usage: TableUsage, before: &SchemaDescription) -> Option<String>
     let mut details = Vec::new();
     if let Some(detail) = open_columns::describe(usage, &own_columns(usage)) {
         details.push(detail);
+    }
+
+    // Releases before 0.13.0 opened such a table.
+    let had_column_grant = before.of_kind(ObjectKind::Grant).any(|(key, _)| {
+        let grant = Grant::decode(&key.name);
+        key.relation == usage.table && grant.column.is_some() && grant.is_for_app_role()
+    });
+    if had_column_grant {
+        details.push(format!(
+            "table {} had grants on single columns, and the module grants all its columns to app roles",
+            quote_qualified(usage.schema, usage.table)
+        ));
     }
 
     let row_security = FactKey::of(ObjectKind::RowSecurity, usage.table, "");
@@ -269,8 +318,10 @@ pub fn omissions(usage: TableUsage) -> Vec<InstallFinding> {
     if openings.is_empty() {
         return Vec::new();
     }
+    let Some(PrivateColumns { reason, exposed }) = private_columns(usage) else {
+        return Vec::new();
+    };
 
-    let own = own_columns(usage).join(", ");
     let secret_policies = usage.secret_policies();
     let elsewhere = |kind: ObjectKind| {
         let others = openings.iter().filter(|key| {
@@ -280,7 +331,7 @@ pub fn omissions(usage: TableUsage) -> Vec<InstallFinding> {
     };
 
     let mut detail = format!(
-        "table {table} has columns of your own ({own}), so app roles use it only as your own grants and policies allow"
+        "table {table} has {reason}, so app roles use it only as your own grants and policies allow"
     );
     for (consequence, names) in [
         ("they need these privileges to use", usage.dependents()),
@@ -301,7 +352,7 @@ pub fn omissions(usage: TableUsage) -> Vec<InstallFinding> {
     detail += "; the module's other functions and triggers can still write the table";
     detail += admin_warning(usage);
     detail += &format!(
-        "; if they may read and write your columns too, run {}",
+        "; if they may read and write {exposed} too, run {}",
         set_option_call(usage, Access::On)
     );
     let warning = InstallEffect::Warn.of(&FactKey::of(ObjectKind::Table, table, ""), detail);
@@ -309,7 +360,7 @@ pub fn omissions(usage: TableUsage) -> Vec<InstallFinding> {
     let basic = usage.basic_openings();
     let omit = |key: &&FactKey| {
         let reason = if basic.contains(key) {
-            format!("it would open your columns {own} of table {table}")
+            format!("it would open {exposed} of table {table}")
         } else if secret_policies.contains(key) {
             format!("it would open the values that move out of table {table}")
         } else {

@@ -11,7 +11,7 @@ use crate::installer::adoption::finding::refuse_obstacles;
 use crate::installer::adoption::{adopt, clashes, obstacles, superseded, table_access};
 use crate::installer::compare::comments::Comments;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, Touched, describe};
-use crate::installer::compare::difference::compare;
+use crate::installer::compare::difference::{compare, replaced_tables};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry::{self, ObjectOrigin, objects, record_objects, run};
 use crate::installer::topics::definition::{self, IDENTITY, IDENTITY_SCHEMA, Module};
@@ -51,7 +51,7 @@ pub fn install(module: &'static Module, schema: &str, part: Option<&str>) {
         } else {
             Some(ModuleRun::start(schema, RunKind::Installation))
         };
-        install_parts(module, schema, parts);
+        install_parts(module, schema, parts, &ChangeScope::default());
         state::settings::remember();
         if let Some(module_run) = module_run {
             module_run.end(RunOutcome::Finished);
@@ -89,6 +89,14 @@ pub fn prepare(module: &Module, schema: &str) -> Option<usize> {
         require_usable_auth();
     }
 
+    // If the application has replaced a table that `remove_module` kept, forget the old one. The
+    // new one is then adopted, instead of being opened to app roles as the module's own.
+    let kept = objects(schema, ObjectOrigin::Kept);
+    if kept.of_kind(ObjectKind::Table).next().is_some() {
+        let replaced = replaced_tables(&kept, &describe(schema));
+        record_objects(schema, ObjectOrigin::Kept, &kept.without(&replaced));
+    }
+
     installed
         .filter(|installed| !installed.is_removed)
         .map(|installed| installed.parts)
@@ -109,7 +117,7 @@ fn require_usable_auth() {
 }
 
 /// Installs or repairs the first `parts` parts of the module, and creates `schema` if necessary.
-pub fn install_parts(module: &'static Module, schema: &str, parts: usize) {
+pub fn install_parts(module: &'static Module, schema: &str, parts: usize, scope: &ChangeScope) {
     let mut was_there = SchemaDescription::default();
     if schema_exists(schema) && registry::installed(schema).is_none_or(|found| found.is_removed) {
         was_there = superseded::drop_all(module.name, schema);
@@ -157,7 +165,7 @@ pub fn install_parts(module: &'static Module, schema: &str, parts: usize) {
         schema,
         parts,
         expected: &expected_definition(module, schema, parts),
-        scope: &ChangeScope::default(),
+        scope,
     };
     let found = migration::migrate(schema, goal.expected, found);
     let mut change = ModuleChange::plan(goal, found);

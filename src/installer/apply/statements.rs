@@ -95,7 +95,6 @@ pub fn removal(key: &FactKey, definition: &str) -> Option<String> {
             DefaultFact::Identity => return None,
             DefaultFact::Expression(_) => change(&format!("ALTER {name} DROP DEFAULT")),
         },
-        ObjectKind::RowSecurity => change("DISABLE ROW LEVEL SECURITY"),
         ObjectKind::ReplicaIdentity => change("REPLICA IDENTITY DEFAULT"),
         ObjectKind::Grant | ObjectKind::FunctionGrant => format!(
             "REVOKE {} FROM {}",

@@ -172,6 +172,31 @@ fn extras(expected: &SchemaDescription, actual: &SchemaDescription) -> Vec<Diffe
         .collect()
 }
 
+/// Returns the facts of `recorded` about each table that the application seems to have replaced by
+/// its own table of that name. Such a table lacks a recorded column, and has none of the recorded
+/// policies and triggers.
+pub fn replaced_tables(
+    recorded: &SchemaDescription,
+    found: &SchemaDescription,
+) -> SchemaDescription {
+    let there = found.index();
+    let mut replaced = SchemaDescription::default();
+    for (table, _) in recorded.of_kind(ObjectKind::Table) {
+        let facts = recorded.facts.iter();
+        let facts = facts.filter(|(key, _)| key.relation == table.relation);
+        let lacks_column = facts
+            .clone()
+            .any(|(key, _)| key.kind == ObjectKind::Column && !there.contains_key(key));
+        let is_in_use = facts.clone().any(|(key, _)| {
+            matches!(key.kind, ObjectKind::Policy | ObjectKind::Trigger) && there.contains_key(key)
+        });
+        if there.contains_key(table) && lacks_column && !is_in_use {
+            replaced.facts.extend(facts.cloned());
+        }
+    }
+    replaced
+}
+
 #[cfg(test)]
 mod comparing {
     use super::*;

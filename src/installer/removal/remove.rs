@@ -1,24 +1,29 @@
 //! Removes a module or its last part, with or without the data. A module can have *parts*, each of
 //! which needs the preceding ones: `spaces`, `content` and `commerce` in the module `spaces`.
 //!
-//! The module's tables and views are dropped without CASCADE, so PostgreSQL raises an error if, for
-//! example, a view of the application depends on them. An *adopted* table is one that the
-//! application had before the module was installed. It is never dropped, and only loses what the
-//! module added to it.
+//! The module's tables, views and functions are dropped without CASCADE, so PostgreSQL raises an
+//! error if, for example, a policy of the application depends on them. An *adopted* table is one
+//! that the application had before the module was installed. It is never dropped, and only loses
+//! what the module added to it.
 
-use super::kept_tables;
-use crate::installer::adoption::{adopt, confirmation, moved_columns, superseded};
+use super::{kept_tables, row_security};
+use crate::engines::audit::log::note;
+use crate::installer::adoption::adopt::AdoptionState;
+use crate::installer::adoption::{confirmation, moved_columns, superseded};
 use crate::installer::apply::install::{install_parts, schema_exists, trial_definition};
 use crate::installer::apply::statements;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, describe};
+use crate::installer::compare::difference::replaced_tables;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry::{self, ObjectOrigin, objects, record_objects, run};
 use crate::installer::topics::defaults;
 use crate::installer::topics::definition::IDENTITY;
 use crate::installer::topics::placeholders::in_schema;
 use crate::installer::upgrading::migration;
+use crate::installer::upgrading::own_changes::{OwnChanges, VersionChange};
+use crate::installer::upgrading::scope::ChangeScope;
 use crate::pg::catalog::side_table;
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog::{self, quote_ident, quote_qualified};
 use crate::pg::owner_rights::as_state_owner;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
@@ -28,10 +33,12 @@ use pgrx::prelude::*;
 /// Removes the module in `schema`, or only `part`. Raises an error if a later part is installed.
 pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
     as_state_owner(|| {
-        let installed = match registry::installed(schema) {
-            Some(installed) if !installed.is_removed || drop_data => installed,
-            _ => error::raise(error::module::not_installed(schema, &registry::schemas())),
+        let Some(installed) = registry::installed(schema) else {
+            error::raise(error::module::not_installed(schema, &registry::schemas()))
         };
+        if installed.is_removed && !drop_data {
+            return;
+        }
         crate::state::create();
 
         let module = installed.module;
@@ -80,9 +87,19 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
             }
         }
 
+        // A table that only has the name of one of the module's must not be changed. It stays
+        // recorded, so that a later call with `drop_data` is refused too.
+        let found = describe(schema);
+        let replaced = replaced_tables(&own, &found);
+        if drop_data && let Some((key, _)) = replaced.facts.first() {
+            error::raise(error::module::replaced_table(&qualified(schema, key)));
+        }
+        let mut own = own.without(&replaced);
+
         let set_aside = defaults::existing_triggers(module, schema, &own);
         own.facts.extend(set_aside.clone());
-        drop_objects(schema, &own, &stays, drop_data);
+        let scope = scope_of_repair(schema, &stays, &found.clone().without(&own));
+        drop_objects(schema, &own, &found, drop_data);
         let left = describe(schema);
         superseded::restore_all(schema);
 
@@ -119,20 +136,62 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
                 .retain(|(key, _)| *key == FactKey::schema() || confirmation::is_pending(key));
             record_objects(schema, ObjectOrigin::Before, &before);
         } else if !installed.is_removed {
-            // The removed part may have replaced functions of an earlier part. Repair the remaining
-            // parts, so that these functions get their earlier definitions back.
-            install_parts(module, schema, staying);
+            install_parts(module, schema, staying, &scope);
         }
         record_objects(schema, ObjectOrigin::Kept, &kept);
     });
 }
 
+fn qualified(schema: &str, table: &FactKey) -> String {
+    let suffix = if table.is_private { "_private" } else { "" };
+    quote_qualified(&format!("{schema}{suffix}"), &table.relation)
+}
+
+/// A removed part may have replaced functions of an earlier part, which must get their definitions
+/// in `stays` back. This limits that repair as in an upgrade, so that a grant which the owner has
+/// revoked stays revoked. `found` describes the schema before the removal, without the part.
+fn scope_of_repair(
+    schema: &str,
+    stays: &SchemaDescription,
+    found: &SchemaDescription,
+) -> ChangeScope {
+    let ours = AdoptionState::recorded(schema).applicable_definition(stays.clone());
+    let version_change = VersionChange {
+        is_other_release: true,
+        is_other_server: !registry::is_of_this_server(schema),
+    };
+    let own_changes = OwnChanges::find(schema, &ours, found.clone(), version_change);
+    let mut scope = ChangeScope::of_upgrade(own_changes);
+    scope.postpone_scans(schema, &ours, found);
+    scope
+}
+
+/// Raises an error if one of `tables` is the `<log>_seal` of an audit log under a legal hold. The
+/// hold is read from the notes in that table, because a removed module's log has no options.
+fn refuse_held_logs(schema: &str, tables: &[&(FactKey, String)], found: &SchemaDescription) {
+    for (key, _) in tables {
+        let seal_column = FactKey {
+            name: "written_at".to_owned(),
+            ..key.as_kind(ObjectKind::Column)
+        };
+        if let Some(log) = key.relation.strip_suffix("_seal")
+            && found.get(&seal_column).is_some()
+            && let Some(terms) = note::last_terms(|| note::in_table(&qualified(schema, key)))
+            && let Some(reason) = terms.hold
+        {
+            let log = FactKey {
+                relation: log.to_owned(),
+                ..key.clone()
+            };
+            error::raise(error::module::held_log(&qualified(schema, &log), &reason));
+        }
+    }
+}
+
 /// Drops the triggers, policies, views and functions in `own`, and with `drop_data` also its tables
-/// and enum types. A function or type stays if another object depends on it. An adopted table loses
-/// what the module added, but ordinary columns only with `drop_data`. `stays` is the definition of
-/// the parts that remain installed.
-fn drop_objects(schema: &str, own: &SchemaDescription, stays: &SchemaDescription, drop_data: bool) {
-    let found = describe(schema);
+/// and enum types. A type stays if another object depends on it. An adopted table loses what the
+/// module added, but ordinary columns only with `drop_data`.
+fn drop_objects(schema: &str, own: &SchemaDescription, found: &SchemaDescription, drop_data: bool) {
     let before = objects(schema, ObjectOrigin::Before);
     let there = found.index();
     let former = before.index();
@@ -162,6 +221,9 @@ fn drop_objects(schema: &str, own: &SchemaDescription, stays: &SchemaDescription
         .collect();
     let theirs = found.clone().without(own);
 
+    if drop_data {
+        refuse_held_logs(schema, &tables, found);
+    }
     announce(schema, &ours, &tables, drop_data);
     in_schema(schema, || {
         for statement in of_kinds(&[ObjectKind::Trigger, ObjectKind::Policy]) {
@@ -179,8 +241,14 @@ fn drop_objects(schema: &str, own: &SchemaDescription, stays: &SchemaDescription
         }
 
         kept_tables::drop_options(schema, own);
+        // If `commerce` was removed without its data, its tables can still call functions of
+        // `content`, so include them when `content` is removed.
+        let kept = objects(schema, ObjectOrigin::Kept).without(own);
+        let kept = kept.clone().without(&replaced_tables(&kept, found));
+        let mut callers = ours.clone();
+        callers.extend(kept.facts.iter().filter(|(key, _)| there.contains_key(key)));
         engines::person::declarations::migrations::unwatched(|| {
-            kept_tables::drop_calls(own, &ours)
+            kept_tables::drop_calls(own, &callers)
         });
 
         // A function may return the row type of a view or table, and may itself be called by a view
@@ -215,6 +283,12 @@ fn drop_objects(schema: &str, own: &SchemaDescription, stays: &SchemaDescription
 
         drop_additions(&ours, &theirs, &|key| is_adopted(key), drop_data);
         functions.retain(|statement| !drop_unless_needed(statement));
+
+        // Only the application's objects can still need a function, which would fail without the
+        // rest of the module. Let PostgreSQL list them in its error.
+        for statement in &functions {
+            run(statement, &[]);
+        }
         if drop_data {
             for statement in of_kinds(&[ObjectKind::EnumType]) {
                 drop_unless_needed(&statement);
@@ -225,18 +299,9 @@ fn drop_objects(schema: &str, own: &SchemaDescription, stays: &SchemaDescription
             drop_unless_needed(&statement);
         }
 
-        // A table that a remaining part defines keeps its row-level security, and so still needs
-        // the policies that preserve the application's access.
-        let in_use: Vec<_> = stays
-            .of_kind(ObjectKind::Table)
-            .map(|(key, _)| key.relation.as_str())
-            .collect();
-        for policy in adopt::KEPT_ACCESS {
-            for table in adopted.iter().filter(|table| !in_use.contains(table)) {
-                run(
-                    &format!("DROP POLICY IF EXISTS {policy} ON {}", quote_ident(table)),
-                    &[],
-                );
+        for (key, _) in own.of_kind(ObjectKind::RowSecurity) {
+            if is_adopted(key) && !former.contains_key(key) {
+                row_security::restore(&qualified(schema, key), &key.relation, &before, &theirs);
             }
         }
     });
@@ -270,7 +335,6 @@ fn drop_additions(
 ) {
     let mut kinds = vec![
         ObjectKind::Grant,
-        ObjectKind::RowSecurity,
         ObjectKind::ReplicaIdentity,
         ObjectKind::Constraint,
         ObjectKind::Index,

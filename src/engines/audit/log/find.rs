@@ -42,6 +42,11 @@ pub fn argument_of(table: Oid) -> Option<String> {
     Some(of(table, &LOG_TRIGGER_FUNCTIONS).or_else(of_side)?.argument)
 }
 
+pub fn is_log_or_side_table(table: Oid) -> bool {
+    let mut functions = trigger::on(&[table]).into_iter().map(|one| one.function);
+    functions.any(|name| name == PROTECT || LOG_TRIGGER_FUNCTIONS.contains(&name.as_str()))
+}
+
 /// Returns all logs of the database, whoever owns them, sorted by OID.
 pub fn all() -> Vec<Oid> {
     let mut logs = trigger::tables_calling(&LOG_TRIGGER_FUNCTIONS);

@@ -289,7 +289,12 @@ pub fn all(log: &Log) -> Vec<Note> {
 /// Returns the retention period and legal hold from the last note that changed them, even if that
 /// note is newer than the transaction's snapshot.
 pub fn terms(log: &Log) -> Option<Terms> {
-    let mut notes = Snapshot::Latest.run(|| all(log)).into_iter().rev();
+    last_terms(|| all(log))
+}
+
+/// Like [`terms`], for the notes that `read` returns.
+pub fn last_terms(read: impl FnOnce() -> Vec<Note>) -> Option<Terms> {
+    let mut notes = Snapshot::Latest.run(read).into_iter().rev();
     notes.find_map(|note| match note.event {
         NoteEvent::Terms(terms) => Some(terms),
         _ => None,

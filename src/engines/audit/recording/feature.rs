@@ -2,17 +2,19 @@
 //! audit log. The shared code calls it to validate the triggers and to adapt them to migrations.
 
 use super::{follow, gap, mapping};
+use crate::attachment::cause::Cause;
 use crate::attachment::feature::{
     CascadeAction, DdlChange, Engine, FeatureHooks, FeatureSpec, UnseenChange,
 };
+use crate::attachment::fix::{FixStatement, select};
 use crate::attachment::literal::{document, text_array};
 use crate::attachment::names::NameResolver;
-use crate::attachment::problem::{ProblemCollector, are_comparable};
+use crate::attachment::problem::{ProblemCollector, ProblemLevel, are_comparable};
 use crate::attachment::secrets::{self, NameLists};
 use crate::attachment::table::Table;
 use crate::attachment::trigger::TriggerDefinition;
-use crate::engines::audit::log::insert_columns;
 use crate::engines::audit::log::note::GapCause;
+use crate::engines::audit::log::{find, insert_columns};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error::audit as errors;
@@ -80,6 +82,17 @@ impl FeatureSpec for Recording {
         let table = check.table;
         let log = Table::named(&table.name_in_schema(&self.schema, &self.log))?;
         check.expect_no_parent_table();
+        if check.wants_warnings && find::is_log_or_side_table(table.oid) {
+            let sentence = format!(
+                "{} belongs to an audit log and is audited itself, so {} keeps copies of erased values",
+                table.name, log.name
+            );
+            let removal = FixStatement::new(
+                "to make no further copies (the existing ones stay until you prune them)",
+                select(&self.detach_call(table)),
+            );
+            check.add(Cause::Unsuitable { sentence, removal }, ProblemLevel::Warns);
+        }
         check.expect_insert_privilege(&log);
         check.expect_trigger(&log, "audit_append");
         check.expect_stored_columns(|name, _| self.copies(name));
@@ -143,8 +156,13 @@ impl FeatureHooks for Recording {
 
         // Suggest `audit_tables` if it has audited the whole schema, and the recording is still
         // erasable with `record = changes`. `audit_changes` would not restore `covers_schema`,
-        // which makes `status()` report the schema's unaudited tables.
-        if self.covers_schema && self.erasable && self.changes_only {
+        // which makes `status()` report the schema's unaudited tables. But `audit_tables` would
+        // also start to fill a log column such as `tenant_id`, which can show entries to a tenant.
+        if self.covers_schema
+            && self.erasable
+            && self.changes_only
+            && super::unfilled::unfilled_columns(table, self, &excluded).is_empty()
+        {
             let name = &table.name.relation;
             let excluded: Vec<_> = excluded
                 .iter()

@@ -34,6 +34,7 @@ mod person_columns;
 mod row_inputs;
 pub mod secrets;
 pub mod setup;
+pub mod unfilled;
 pub mod unfit_json;
 
 use super::log::audited_tables::with_partitions;

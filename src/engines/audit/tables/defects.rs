@@ -8,17 +8,11 @@ use crate::attachment::literal::text_array;
 use crate::attachment::store::Attachment;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::insert_columns;
-use crate::engines::audit::log::{Log, OpenLog};
-use crate::engines::audit::recording::{self};
-use crate::engines::audit::source::Source;
+use crate::engines::audit::recording;
+use crate::engines::audit::recording::unfilled::{open_log, unfilled_columns};
 use crate::engines::audit::spec::{Mapping, Recording};
 use crate::pg::catalog::{self, lookup, quote_literal};
 use crate::state::module_tables;
-
-fn open_log(table: &Table, recording: &Recording) -> Option<OpenLog> {
-    let name = table.name_in_schema(&recording.schema, &recording.log);
-    Log::look_up(name.find()?).ok()
-}
 
 /// Checks whether the table's log is missing, as after a dump without the log's schema. That is
 /// also so if a new log has taken the name, and lacks a mapped column such as `tenant_id`.
@@ -52,23 +46,6 @@ pub fn fix_for_lost_log(part: &Attachment) -> Option<Fix> {
             call,
         )
     })
-}
-
-/// Returns the log columns that stay NULL although a new recording would copy them from the row,
-/// such as a `tenant_id` that was added later. Omits those in `chain_by`, because filling one would
-/// move the table's entries to other hash chains.
-pub fn unfilled_columns(table: &Table, recording: &Recording, exclude: &[String]) -> Mapping {
-    let Some(log) = open_log(table, recording) else {
-        return Mapping::new();
-    };
-    let mut unfilled = insert_columns::by_column_names(&catalog::open(table.oid), &log, exclude);
-    unfilled.retain(|column, source| {
-        matches!(source, Source::Row(_))
-            && !recording.mapping.contains_key(column)
-            && !log.spec.chain_by.contains(column)
-            && catalog::columns::named(log.table, column).is_some_and(|one| !one.fills_itself())
-    });
-    unfilled
 }
 
 /// Returns the mapping that repairs a listed table, or `None` if it needs no new one.

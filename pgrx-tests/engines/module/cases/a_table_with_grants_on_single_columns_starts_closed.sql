@@ -1,0 +1,24 @@
+-- Members may use only some columns of a table that has no column of the application's own. The
+-- module's grant on the whole table waits for the option module_access.
+\ir ../ordinary_owner.sql
+CREATE SCHEMA board;
+CREATE TABLE board.community_posts (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), author_id uuid NOT NULL, content text NOT NULL);
+GRANT USAGE ON SCHEMA board TO anon;
+CREATE TEMP TABLE plan (effect text, kind text, relation text, name text, detail text);
+
+SELECT 'SAVEPOINT granted', format('GRANT %s ON board.community_posts TO %s', privilege, role),
+       format($$SELECT test.equal(count(*), %s, %L) FROM community_core.plan_module('forum', 'board')
+                WHERE effect = 'warn' AND detail ~ 'grants on single columns'$$, closes::int, role),
+       'ROLLBACK TO granted'
+FROM (VALUES ('UPDATE (content)', 'PUBLIC', true), ('SELECT (id)', :'reader', false)) AS grants (privilege, role, closes) \gexec
+
+GRANT SELECT (id) ON board.community_posts TO authenticated;
+INSERT INTO plan SELECT * FROM community_core.plan_module('forum', 'board');
+SELECT test.equal(array_agg(name ORDER BY name), '{USAGE to authenticated, USAGE to service_role}') FROM plan WHERE kind = 'schema grant';
+SELECT community_core.install_module('forum', 'board');
+SELECT test.holds(NOT has_column_privilege('authenticated', 'board.community_posts', 'content', 'SELECT'), 'the table is closed');
+SELECT test.equal(count(*), 0, 'grants on the schema in a repair') FROM community_core.plan_module('forum', 'board') WHERE kind = 'schema grant';
+
+SELECT substring(detail FROM 'run (SELECT .*)') FROM plan WHERE detail ~ 'grants on single columns \(id\)' \gexec
+SELECT test.holds(has_table_privilege('authenticated', 'board.community_posts', 'SELECT'), 'the call in the warning opens the table');
+ROLLBACK;

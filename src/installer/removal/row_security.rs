@@ -1,0 +1,49 @@
+//! Switches row-level security off again on a table that had none before a module adopted it,
+//! unless the owner has come to rely on it.
+//!
+//! For example, the owner may since have granted SELECT on `community_posts` to members, with a
+//! policy for their own rows. Without row-level security, each member would read all rows.
+
+use crate::installer::adoption::adopt::KEPT_ACCESS;
+use crate::installer::compare::describe::SchemaDescription;
+use crate::installer::compare::kind::ObjectKind;
+use crate::installer::registry::run;
+use crate::pg::query;
+use pgrx::notice;
+
+/// Call this after the module's policies and grants are dropped. `table` is the qualified name of
+/// `relation`. `before` describes the adopted tables at their adoption, and `theirs` the objects
+/// that the application has now.
+pub fn restore(
+    table: &str,
+    relation: &str,
+    before: &SchemaDescription,
+    theirs: &SchemaDescription,
+) {
+    let has_new_policy = theirs.of_kind(ObjectKind::Policy).any(|(key, definition)| {
+        let keeps_all_rows =
+            KEPT_ACCESS.contains(&key.name.as_str()) && definition.ends_with("(true)");
+        key.relation == relation && !keeps_all_rows && before.get(key) != Some(definition)
+    });
+    let former_grants: Vec<_> = before
+        .of_kind(ObjectKind::Grant)
+        .filter(|(key, _)| key.relation == relation)
+        .map(|(key, _)| key.name.clone())
+        .collect();
+    let arguments = [table.into(), former_grants.into()];
+
+    if has_new_policy || query::is_true(include_str!("new_grants.sql"), &arguments) {
+        notice!(
+            "table {table} keeps its row-level security, because you have changed its policies or grants since the installation"
+        );
+        return;
+    }
+
+    run(
+        &format!("ALTER TABLE IF EXISTS {table} DISABLE ROW LEVEL SECURITY"),
+        &[],
+    );
+    for policy in KEPT_ACCESS {
+        run(&format!("DROP POLICY IF EXISTS {policy} ON {table}"), &[]);
+    }
+}
