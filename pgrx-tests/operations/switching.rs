@@ -81,6 +81,36 @@ fn the_removal_script_carries_out_the_waiting_erasures() {
 }
 
 #[test]
+fn the_removal_script_changes_nothing_after_an_error_and_can_keep_the_data() {
+    let database = Database::after(
+        Cluster::shared(),
+        "SET community_core.modules = 'forum,tenancy'; CREATE EXTENSION community_core;
+         INSERT INTO auth.users (id) VALUES (gen_random_uuid());
+         SELECT community_core.remove_module('forum');
+         CREATE VIEW mine AS SELECT tenancy.current_organization_id()",
+    );
+    let (_, section) = UNINSTALLING
+        .split_once("## Remove the extension")
+        .expect("the heading");
+    let script = blocks(section)[0].sql.replace(", true)", ")");
+    // Without ON_ERROR_STOP, psql sends the remaining statements after an error.
+    let psql = format!("psql -X {} <<'BLOCK'\n{script}BLOCK", database.name);
+    let extensions = "SELECT count(*) FROM pg_extension WHERE extname = 'community_core'";
+    let mut client = database.connect();
+
+    database.cluster.shell(&psql);
+    assert_eq!(as_text(&mut client, extensions), "1");
+
+    run(&mut client, "DROP VIEW mine");
+    database.cluster.shell(&psql);
+    assert_eq!(as_text(&mut client, extensions), "0");
+    run(
+        &mut client,
+        "DELETE FROM auth.users; TABLE forum.community_posts; TABLE tenancy.customers",
+    );
+}
+
+#[test]
 fn no_rule_stays_after_everything_is_removed() {
     let database = Database::after(Cluster::shared(), APPLICATION);
     run_block(&database, UNINSTALLING, "## Remove the extension", 0);

@@ -15,6 +15,7 @@ retain the column's values. After `stop_audit_changes`, this call does not resto
 
 Arguments:
 - target: A table owned by the caller. Its owner needs INSERT on the log. Its partitions are audited too.
+  For a partition or an inheritance child, the call warns that writes through its parent are not logged.
 - log: A log made by `create_audit_log`. NULL means the table's current log, or else `audit_log` in its schema, which is
   created if it is missing. The setting `community_core.side_schema` specifies another schema for a new log.
 - mapping: An object that maps log columns to their contents: `operation`, `table`, `schema`, `old`, `new`, `old.changed`,
@@ -27,7 +28,7 @@ Arguments:
 
 Errors:
 - 22004: `target` or `exclude` is NULL.
-- 22023: The mapping is invalid, or the table is its own log.
+- 22023: The mapping is invalid, or the table is an audit log or one of its internal tables.
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
 - 55000: The table is not an audit log.

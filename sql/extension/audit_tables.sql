@@ -26,7 +26,7 @@ so the call warns if the table has any.
 Arguments:
 - tables: The tables to audit. NULL means all tables of the schema. If auditing of a table was stopped or its triggers were
   disabled, it restarts only if you list the table here. Listing a table also replaces its missing log, and starts to
-  fill a column such as `tenant_id` that was added to the log.
+  fill a column such as `tenant_id` that was added to the log, unless `exclude` has a column of that table.
 - schema: The schema of the tables. NULL means the current one.
 - skip: Tables not to audit. If they are being audited, that stops. Later calls skip them too, also in a database
   that is loaded from a schema dump. The first call stores that choice in a trigger on the table, and blocks its writers.
@@ -44,6 +44,7 @@ Errors:
 - 22004: `skip` or `exclude` is NULL, or an array contains NULL.
 - 22023: A table is in both `tables` and `skip`, or an exclusion refers to a table that the call does not cover. A partition
   would have different settings from its table. The schema's tables use several logs, or the log cannot erase records.
+  A listed table is an audit log.
 - 3F000: The schema does not exist.
 - 42501: The caller does not own a named table, or may not create the log's schema.
 - 42622: The name `<schema>_audit` is too long.

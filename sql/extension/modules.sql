@@ -7,9 +7,9 @@ Everything happens in the caller's transaction. An existing table with the same 
 keeps its rows, and roles that could use it keep their access to all rows. If any objects prevent the installation, a single
 error lists them all. Each risk to your application raises a warning. `plan_module` previews both.
 
-If an adopted table has columns of your own, the module gives app roles no access to it until you set its option
-`module_access` to `on`. If such a table decides who has access and has rows, the module withholds all access from app
-roles. Check the rows, then set the option to `trusted`, which keeps the table closed, or to `on`.
+If an adopted table has columns of your own, or grants on single columns for app roles, the module gives app roles no access
+to it until you set its option `module_access` to `on`. If a table with your own columns decides who has access and has rows,
+the module withholds all access from app roles. Check the rows, then set the option to `trusted`, which keeps the table closed, or to `on`.
 
 Arguments:
 - module: `founders`, `forum`, `spaces`, `linkup` or `tenancy`.
@@ -43,7 +43,7 @@ Returns: One row for each object. `effect` is `stop` for an obstacle, `warn` for
 stored values that change, `omit` for a policy or grant that would expose your own columns or rely on unconfirmed rows,
 `replace` or `add`.
 `kind`, `relation` and `name` identify the object as in `verify_module`. A new table has a single row, which also covers
-the objects that belong to it.
+the objects that belong to it. A `schema grant` is the USAGE that a role gets on an existing schema.
 
 Errors:
 - 22004: `module` is NULL.
@@ -58,9 +58,13 @@ $$;
 COMMENT ON FUNCTION remove_module(text, boolean, text) IS
 $$Removes the triggers, policies, views and functions of a module, and on request its tables.
 
-Adopted tables are left as they were before the installation. Other tables lose the defaults, CHECK constraints and indexes
+Adopted tables are left as they were before the installation, but keep row-level security if you have since added a grant
+or a policy, or changed a policy. Other tables lose the defaults, CHECK constraints and indexes
 that call a function of the module or the extension, so that they work without either. Their new ids are then random. A
 notice lists what is dropped.
+
+Removing a part preserves your changes to the other parts, as an upgrade does. Without `drop_data`, the call does nothing
+for a module that is already removed.
 
 Arguments:
 - schema: A schema that contains a module.
@@ -71,8 +75,9 @@ Arguments:
 Errors:
 - 22004: `schema` is NULL.
 - 22023: The module has no such part.
-- 2BP01: Other objects, modules or parts need it.
+- 2BP01: Other modules or parts need it, or your own objects do, such as a policy that calls one of its functions.
 - 42704: The module or part is not installed there.
+- 55000: `drop_data` would drop an audit log under a legal hold, or a table that lacks the module's columns and may be your own.
 
 Example:
 SELECT community_core.remove_module('tenant_b', drop_data => true);

@@ -11,6 +11,7 @@ use super::log::proof::verify;
 use super::log::setup::{auditor, create};
 use super::log::{Log, OpenLog, table_name};
 use super::reading::names;
+use super::recording::unfilled::unfilled_columns;
 use super::spec::{AuditLog, Privacy, Recording};
 use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::fix::{Fix, select};
@@ -86,8 +87,24 @@ pub fn recordings() -> Vec<Finding> {
                 quote_literal(&log.name()),
                 privacy.map(privacy_arguments).unwrap_or_default()
             );
+
+            // The call fills each log column that the table has too, such as `tenant_id`. If the
+            // lost mapping did not, a policy on the log would begin to show the entries to tenants.
+            let unmapped = Recording {
+                schema: Some(log.schema.clone()),
+                log: log.relation.clone(),
+                ..Recording::default()
+            };
+            let copies = unfilled_columns(&table, &unmapped, &[]);
+            let restart = match copies.keys().next() {
+                Some(column) => Fix::choice(
+                    format!("if its entries may fill the log's column {column}"),
+                    select(&call),
+                ),
+                None => Fix::repair("to audit it again", select(&call)),
+            };
             findings.push(Finding::warning(&table.name, detail).with_fixes([
-                Fix::repair("to audit it again", select(&call)),
+                restart,
                 Fix::advice("Add any other arguments that your original call had."),
             ]));
         }

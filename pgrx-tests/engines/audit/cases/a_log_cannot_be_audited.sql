@@ -10,7 +10,7 @@ FROM unnest('{audit_log, audit_log_seal}'::text[]) AS name;
 
 CREATE TABLE events (id bigint PRIMARY KEY, name text);
 SELECT audit_tables('{events}');
-SELECT test.fails($$SELECT create_audit_log('events')$$, '22023', 'stop_audit_changes');
+SELECT test.fails($$SELECT create_audit_log('events')$$, '42P16', 'stop_audit_changes');
 SELECT string_agg(pg_get_triggerdef(oid), '; ') AS triggers FROM pg_trigger WHERE tgrelid = 'events'::regclass AND tgname ~ '^audit_record' \gset
 SELECT stop_audit_changes('events');
 SELECT create_audit_log('events');

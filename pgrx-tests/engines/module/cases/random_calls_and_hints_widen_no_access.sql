@@ -50,7 +50,8 @@ CREATE FUNCTION test.narrowings() RETURNS SETOF text LANGUAGE sql AS $$
         WHEN 0 THEN format('DROP POLICY %I ON app.%I', policyname, tablename)
         WHEN 1 THEN format('ALTER POLICY %I ON app.%I USING (false)', policyname, tablename)
         WHEN 2 THEN format('REVOKE SELECT ON app.%I FROM %I', tablename, roles[1])
-        WHEN 3 THEN format('REVOKE SELECT ON app.%I FROM %I; GRANT SELECT (created_at) ON app.%1$I TO %2$I', tablename, roles[1])
+        WHEN 3 THEN format('REVOKE SELECT ON app.%I FROM %I; GRANT SELECT (%3$I) ON app.%1$I TO %2$I', tablename, roles[1],
+                           CASE tablename WHEN 'space_members' THEN 'space_id' ELSE 'id' END)
         WHEN 4 THEN format('CREATE POLICY %I ON app.%I AS RESTRICTIVE TO %I USING (false)', 'no_' || policyname, tablename, roles[1])
         ELSE 'SELECT' END
     FROM (SELECT * FROM pg_policies
