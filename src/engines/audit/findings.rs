@@ -13,9 +13,10 @@ use super::log::{Log, OpenLog, table_name};
 use super::reading::names;
 use super::recording::unfilled::unfilled_columns;
 use super::spec::{AuditLog, Privacy, Recording};
+use crate::attachment::feature::FeatureHooks;
 use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::fix::{Fix, select};
-use crate::attachment::{guard, store};
+use crate::attachment::{guard, store, stored_rules};
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{self, quote_literal};
 use crate::pg::query::{self, Snapshot};
@@ -88,23 +89,16 @@ pub fn recordings() -> Vec<Finding> {
                 privacy.map(privacy_arguments).unwrap_or_default()
             );
 
-            // The call fills each log column that the table has too, such as `tenant_id`. If the
-            // lost mapping did not, a policy on the log would begin to show the entries to tenants.
-            let unmapped = Recording {
-                schema: Some(log.schema.clone()),
-                log: log.relation.clone(),
-                ..Recording::default()
-            };
-            let copies = unfilled_columns(&table, &unmapped, &[]);
-            let restart = match copies.keys().next() {
-                Some(column) => Fix::choice(
-                    format!("if its entries may fill the log's column {column}"),
-                    select(&call),
-                ),
-                None => Fix::repair("to audit it again", select(&call)),
-            };
+            // That call fills each log column that the table has too, such as `tenant_id`, and a
+            // policy on the log may then show the entries to tenants. If the lost triggers did not
+            // fill one, restore their mapping from `community_state.rule` instead.
+            let call = stored_rules::definitions::<Recording>(&table.name)
+                .first()
+                .filter(|lost| !unfilled_columns(&table, lost, &lost.exclude).is_empty())
+                .and_then(|lost| lost.create_call(&table))
+                .unwrap_or(call);
             findings.push(Finding::warning(&table.name, detail).with_fixes([
-                restart,
+                Fix::repair("to audit it again", select(&call)),
                 Fix::advice("Add any other arguments that your original call had."),
             ]));
         }
