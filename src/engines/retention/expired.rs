@@ -4,29 +4,69 @@
 //! has the address. The check searches a sample of the log for such entries, if they are erasable,
 //! and suggests a call of `erase_audit_record`.
 //!
+//! That call erases all entries under a key, and several rows may have had the key in turn, its
+//! *holders*. So a key is reported only if each holder has expired values, and none has moved to
+//! another key. A deleted holder is judged by its last values: a document that was in the trash
+//! last year, and is deleted by mistake today, has not expired.
+//!
 //! In the generated SQL, `l` is an entry (a row of the log), `image` is its old or new row as
-//! `jsonb`, and `t` is a row of the audited table. The argument `live` is a query for the current
-//! row with the primary key of `image`.
+//! `jsonb`, and `t` is a row of the audited table.
 
 use super::policy::{self, Policy, with_fixed_settings};
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
 use crate::attachment::guard;
+use crate::attachment::literal::text_array;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
-use crate::engines::audit::log_copies::{AuditedTable, NEW, OLD, Source};
+use crate::engines::audit::log_copies::{AuditedTable, Source};
 use crate::pg::catalog::{self, lookup, operators, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use crate::text::template;
 use pgrx::datum::datetime_support::now;
 use pgrx::pg_sys::Oid;
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 /// Returns the TABLESAMPLE percentage that reads about 200 pages of log $1, or 100 for a smaller
 /// log.
 const PERCENT: &str = "
 SELECT least(100, 100.0 * 200 * current_setting('block_size')::int / greatest(pg_relation_size($1::oid), 1))::float8";
+
+/// Lists the keys whose erasable entries have expired values. The sample only selects the keys `k` to
+/// examine, and the entries of each are then read once. A DELETE ends the entries of a holder `h`.
+///
+/// `s` sums up a holder's entries. A policy's own entries are recognizable, because their old row
+/// omits the removed values: a DELETE has only the primary key (`is_purged`), and an UPDATE has
+/// columns that are only in its new row (`replaced`). This also finds rows that were deleted by
+/// cascade, and needs neither the parent's entries nor the policy's current definition.
+const EXPIRED_KEYS: &str = "
+SELECT k.key FROM (
+    SELECT DISTINCT <key>, <key_column> FROM <log> l<sample>, <images>
+    WHERE CASE WHEN <is_own> AND jsonb_typeof(image) = 'object' THEN <is_candidate> END OFFSET 0) k (key, id)
+WHERE CASE WHEN (
+    SELECT bool_and(EXISTS (
+        SELECT FROM unnest(h.entries) l, <images> WHERE CASE WHEN
+            CASE WHEN jsonb_typeof(image) <> 'object' THEN false
+                 WHEN h.is_deleted OR NOT EXISTS (<live_holder>)
+                 THEN <would_be_due> OR EXISTS (
+                     SELECT FROM jsonb_each(image - <key_names>) v
+                     WHERE v.value <> 'null' AND (s.is_purged OR s.replaced -> v.key <> v.value))
+                 ELSE <is_overwritten> END
+        THEN <is_erasable> END))
+    FROM (SELECT array_agg(entry ORDER BY place) AS entries, bool_or(is_delete) AS is_deleted
+          FROM (SELECT l, <new> IS NULL, row_number() OVER w,
+                       count(*) FILTER (WHERE <new> IS NULL) OVER (w ROWS UNBOUNDED PRECEDING EXCLUDE CURRENT ROW)
+                FROM <log> l WHERE <key_column> = k.id AND CASE WHEN <is_own> THEN <has_values> END
+                WINDOW w AS (ORDER BY <order>)) e (entry, is_delete, place, holder)
+          GROUP BY holder) h,
+         LATERAL (SELECT jsonb_object_agg(v.key, v.value) AS last_values,
+                         jsonb_object_agg(v.key, v.value) FILTER (WHERE NOT <old> ? v.key) AS replaced,
+                         bool_or(<new> IS NULL AND <old> - <key_names> = '{}') AS is_purged
+                  FROM unnest(h.entries) l, jsonb_each(coalesce(<old> || <new>, <old>, <new>)) v
+                  WHERE jsonb_typeof(coalesce(<old> || <new>, <old>, <new>)) = 'object') s)
+THEN NOT EXISTS (SELECT FROM <log> l WHERE <has_left_key> AND CASE WHEN <is_own> THEN <has_values> END) END OFFSET 0";
 
 /// Lists the table of a policy and those to which its deletions cascade.
 fn affected_tables(policy: &Policy) -> Vec<Oid> {
@@ -115,62 +155,65 @@ fn expired_keys_query(
     logged: &LoggedTable,
     sample: &str,
 ) -> Option<String> {
-    let live = live_row(table)?;
-    let tests = policies
-        .iter()
-        .filter_map(|policy| is_due(policy, table, logged, &live));
-    let tests: Vec<_> = tests.chain(was_removed(table, logged, &live)).collect();
-    Some(format!(
-        "SELECT DISTINCT {} FROM {} l{sample}, {} WHERE CASE WHEN {} AND {} AND jsonb_typeof(image) = 'object' \
-         THEN CASE WHEN {} THEN {} END END",
-        logged.logged_key()?,
-        logged.log().name,
-        logged.images(),
-        logged.is_own,
-        logged.has_present_key(),
-        tests
-            .into_iter()
-            .reduce(|all, one| format!("{all} OR {one}"))?,
-        logged.is_erasable()?
-    ))
+    let live = live_row(table, "image")?;
+    let mut would_be_due = "false".to_owned();
+    let mut is_overwritten = "false".to_owned();
+    for policy in policies {
+        let cutoff = query::value::<String>("SELECT $1::text", &[policy.cutoff(now()).into()])?;
+        let cutoff = format!("{}::timestamptz", quote_literal(&cutoff));
+        would_be_due += &format!(" OR {}", would_be_due_sql(policy, table, &cutoff)?);
+        if !policy.spec.deletes_rows() {
+            is_overwritten += &format!(" OR {}", is_overwritten_sql(policy, &live, &cutoff));
+        }
+    }
+
+    let layout = &logged.layout;
+    let key_column = layout.find(&[Source::Key])?;
+    let has_left_key = match layout.find(&[Source::OldKey]) {
+        Some(old_key) => format!("{old_key}::text = k.id::text AND {key_column} <> k.id"),
+        None => "false".to_owned(),
+    };
+    let parts = HashMap::from([
+        ("sample", sample.to_owned()),
+        ("images", logged.images()),
+        ("order", logged.entry_order()),
+        ("key_column", key_column),
+        (
+            "key_names",
+            format!("{}::text[]", text_array(&table.primary_key())),
+        ),
+        (
+            "is_own",
+            format!("{} AND {}", logged.is_own, logged.has_present_key()),
+        ),
+        ("has_values", logged.has_values()),
+        ("has_left_key", has_left_key),
+        ("is_erasable", logged.is_erasable()?),
+        (
+            "is_candidate",
+            format!("NOT EXISTS ({live}) OR {is_overwritten}"),
+        ),
+        ("live_holder", live_row(table, "s.last_values")?),
+        ("would_be_due", would_be_due),
+        ("is_overwritten", is_overwritten),
+    ]);
+    let part = |name: &str| {
+        parts
+            .get(name)
+            .cloned()
+            .or_else(|| layout.placeholder(name))
+    };
+    Some(template::fill(EXPIRED_KEYS.trim(), part))
 }
 
-/// Returns SQL that is true if the row of `image` has been deleted, and an entry shows that a
-/// policy removed one of the values in `image`.
-///
-/// The entries that a policy causes are recognizable, because their old row omits the removed
-/// values: for a DELETE, it has only the primary key. So this test also finds rows that were
-/// deleted by cascade, and needs neither the parent's entries nor the policy's current definition.
-fn was_removed(table: &Table, logged: &LoggedTable, live: &str) -> Option<String> {
-    let image = |sources| Some(logged.layout.find(sources)? + "::jsonb");
-    let old = image(&OLD)?;
-    let new = image(&NEW)?;
-    let key = table
-        .primary_key()
-        .iter()
-        .map(|name| quote_literal(name))
-        .collect::<Vec<_>>()
-        .join(", ");
-
-    Some(format!(
-        "NOT EXISTS ({live}) AND EXISTS (SELECT FROM (SELECT {id}, image) own (id, image), {log} l, jsonb_each(own.image) v \
-         WHERE {id} = own.id AND {is_named} AND {} AND v.value <> 'null' AND NOT {old} ? v.key \
-         AND CASE WHEN {new} IS NULL THEN {old} - ARRAY[{key}] = '{{}}' ELSE {new} -> v.key <> v.value END)",
-        logged.has_present_key(),
-        id = logged.layout.find(&[Source::Key])?,
-        log = logged.log().name,
-        is_named = logged.is_own
-    ))
-}
-
-/// Returns the query for the row `t` that has the key of `image`.
-fn live_row(table: &Table) -> Option<String> {
+/// Returns the query for the row `t` that has the primary key of the `jsonb` value `image`.
+fn live_row(table: &Table, image: &str) -> Option<String> {
     let is_row = table.primary_key().into_iter().map(|name| {
         let base = table.column(&name)?.base_type;
         let equal = operators::equal(base, base)?;
         let type_name = catalog::type_name(base, -1);
         Some(format!(
-            "t.{} {equal} (image ->> {})::{type_name}",
+            "t.{} {equal} ({image} ->> {})::{type_name}",
             quote_ident(&name),
             quote_literal(&name)
         ))
@@ -179,85 +222,58 @@ fn live_row(table: &Table) -> Option<String> {
     Some(format!("SELECT FROM {} t WHERE {is_row}", table.name))
 }
 
-/// Returns SQL that is true if `image` has values that have expired under `policy`, and that the
-/// table no longer has, because the row was deleted or the policy's columns were overwritten.
-fn is_due(policy: &Policy, table: &Table, logged: &LoggedTable, live: &str) -> Option<String> {
+/// Returns SQL that is true if the row that the query `live` finds has expired, and `image` has a
+/// value in one of the policy's columns that this row no longer has.
+fn is_overwritten_sql(policy: &Policy, live: &str, cutoff: &str) -> String {
     let spec = &policy.spec;
-    let cutoff = query::value::<String>("SELECT $1::text", &[policy.cutoff(now()).into()])?;
-    let cutoff = format!("{}::timestamptz", quote_literal(&cutoff));
-    let is_gone = format!(
-        "NOT EXISTS ({live}) AND {}",
-        would_be_due(policy, table, logged, &cutoff)?
-    );
+    let columns = spec.columns.keys();
+    let differences = columns.map(|name| differs(name, &format!("t.{}", quote_ident(name))));
+    format!(
+        "EXISTS ({live} AND t.{} < {cutoff} AND ({}) AND ({}))",
+        quote_ident(&spec.age_column),
+        spec.condition.as_deref().unwrap_or("true"),
+        differences.collect::<Vec<_>>().join(" OR ")
+    )
+}
+
+/// Returns SQL that is true if a deleted row with the values `s.last_values` would have expired by
+/// now, and `image` has a value that the policy would have removed.
+fn would_be_due_sql(policy: &Policy, table: &Table, cutoff: &str) -> Option<String> {
+    let spec = &policy.spec;
+    let meets = |image: &str, condition: &str| {
+        format!(
+            " AND EXISTS (SELECT FROM jsonb_populate_record(NULL::{}, {image}) t WHERE {condition})",
+            table.name
+        )
+    };
+
+    let age_column = quote_literal(&spec.age_column);
+    let mut sql = format!("(s.last_values ->> {age_column})::timestamptz < {cutoff}");
+    if let Some(condition) = &spec.condition {
+        sql += &meets("s.last_values", condition);
+    }
     if spec.deletes_rows() {
-        return Some(is_gone);
+        return Some(sql);
     }
 
-    let mut differs_from_row = Vec::new();
     let mut is_untreated = Vec::new();
     for (name, replacement) in &spec.columns {
-        let value = format!("image -> {}", quote_literal(name));
-        let differs = |other: String| {
-            format!("{value} <> 'null' AND {value} IS DISTINCT FROM to_jsonb({other})")
-        };
         let replacement = if spec.action == "null" {
             "NULL"
         } else {
             replacement
         };
-        differs_from_row.push(differs(format!("t.{}", quote_ident(name))));
-        is_untreated.push(differs(format!(
-            "CAST(({replacement}) AS {})",
-            table.column(name)?.type_name
-        )));
+        let type_name = table.column(name)?.type_name;
+        is_untreated.push(differs(
+            name,
+            &format!("CAST(({replacement}) AS {type_name})"),
+        ));
     }
-
-    Some(format!(
-        "EXISTS ({live} AND t.{} < {cutoff} AND ({}) AND ({})) OR {is_gone} AND {}",
-        quote_ident(&spec.age_column),
-        spec.condition.as_deref().unwrap_or("true"),
-        differs_from_row.join(" OR "),
-        image_meets(table, &is_untreated.join(" OR "))
-    ))
+    Some(sql + &meets("image", &is_untreated.join(" OR ")))
 }
 
-/// Returns SQL that is true if the deleted row of entry `l` would have expired by now: the greatest
-/// value of the policy's timestamp column in all its entries is before `cutoff`, and the row met
-/// the policy's condition.
-fn would_be_due(
-    policy: &Policy,
-    table: &Table,
-    logged: &LoggedTable,
-    cutoff: &str,
-) -> Option<String> {
-    let id = logged.layout.find(&[Source::Key])?;
-    let age = format!(
-        "(image ->> {})::timestamptz",
-        quote_literal(&policy.spec.age_column)
-    );
-
-    let mut verdict = format!("max({age}) < {cutoff}");
-    if let Some(condition) = &policy.spec.condition {
-        // Test the condition on the row's last version, which is in the DELETE entry (the one
-        // without a new row). If that entry has no values, all logged versions must meet it.
-        let meets = format!("bool_and({})", image_meets(table, condition));
-        let new = logged.layout.column(&NEW);
-        verdict += &format!(" AND coalesce({meets} FILTER (WHERE {new} IS NULL), {meets})");
-    }
-
-    Some(format!(
-        "({age} < {cutoff}) IS NOT FALSE AND (SELECT {verdict} FROM (SELECT {id}) own (id), {} l, {} \
-         WHERE {id} = own.id AND CASE WHEN {} THEN {age} IS NOT NULL END)",
-        logged.log().name,
-        logged.images(),
-        logged.is_own
-    ))
-}
-
-/// Returns SQL that is true if `image`, read as row `t` of the table, meets a condition.
-fn image_meets(table: &Table, condition: &str) -> String {
-    format!(
-        "EXISTS (SELECT FROM jsonb_populate_record(NULL::{}, image) t WHERE {condition})",
-        table.name
-    )
+/// Returns SQL that is true if `image` has a value for `column`, and it is not that of `other`.
+fn differs(column: &str, other: &str) -> String {
+    let value = format!("image -> {}", quote_literal(column));
+    format!("{value} <> 'null' AND {value} IS DISTINCT FROM to_jsonb({other})")
 }

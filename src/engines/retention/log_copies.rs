@@ -10,7 +10,7 @@ use super::spec::Retention;
 use crate::attachment::options::OptionDefinition;
 use crate::attachment::store;
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::{AuditedTable, row_key};
+use crate::engines::audit::log_copies::{AuditedTable, live, row_key};
 use crate::pg::catalog::columns;
 use crate::pg::catalog::constraints::{self, ForeignKey, KeyAction};
 use crate::pg::catalog::lookup;
@@ -98,6 +98,7 @@ impl Cascade {
 #[derive(Default)]
 pub struct LogCopies {
     table: Oid,
+    deletes_rows: bool,
     /// All tables whose audit entries are erasable, or none if `erase_log` is off.
     audited: Vec<Oid>,
     cascades: Vec<Cascade>,
@@ -117,6 +118,7 @@ impl LogCopies {
         }
         LogCopies {
             table: policy.table,
+            deletes_rows: policy.spec.deletes_rows(),
             audited,
             cascades,
         }
@@ -141,13 +143,19 @@ impl LogCopies {
             // its old `ctid`, and keeps its logged values.
             let stayed = HashSet::<String>::from_iter(unchanged_keys(&audited, &rows));
             treated.retain(|key| !stayed.contains(key));
+            // Instead of being deleted, a row may have been updated, as by a trigger that moves the
+            // items to another order. It then has a new `ctid`.
+            if self.deletes_rows {
+                let live = live::rows(&audited.table, &treated, Vec::new());
+                treated.retain(|key| !live.contains_key(key));
+            }
             audited.erase(&treated);
         }
         result
     }
 
     /// Returns (table, locators) for `rows`, and for the rows that `self.cascades` would delete
-    /// with them: first the expired `orders`, and then their `order_items`.
+    /// with them, which it locks: first the expired `orders`, and then their `order_items`.
     fn with_cascaded_rows(&self, rows: &[String]) -> Vec<(Oid, Vec<String>)> {
         let mut reached = Vec::new();
         let mut seen = HashSet::new();
@@ -156,8 +164,10 @@ impl LogCopies {
         while let Some((table, rows)) = worklist.pop() {
             for cascade in self.cascades.iter().filter(|one| one.parent == table) {
                 let [parent, child] = [table, cascade.child].map(|oid| Table::existing(oid).name);
+                // Without the lock, another session could move an item to a different order before
+                // the cascade reaches it. The item would survive, and lose its logged values.
                 let sql = format!(
-                    "SELECT concat_ws('|', t.tableoid, t.ctid) FROM {child} t, {parent} p, {} AND {}",
+                    "SELECT concat_ws('|', t.tableoid, t.ctid) FROM {child} t, {parent} p, {} AND {} FOR UPDATE OF t",
                     restrict_to_rows("p"),
                     cascade.join
                 );

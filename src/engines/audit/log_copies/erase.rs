@@ -12,6 +12,7 @@ use crate::engines::audit::log::removal::subjects::ErasureSubjects;
 use crate::engines::audit::log::removal::{erase::erase_subjects, postponed};
 use crate::engines::audit::log::sealing::{seal, stamps};
 use crate::engines::audit::log::{Log, personal};
+use crate::engines::audit::log_copies::last_rows::LastRows;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::repetition;
 use crate::engines::audit::log_copies::{earlier, entries};
@@ -19,8 +20,16 @@ use crate::engines::audit::reading::timeline::Timeline;
 use crate::pg::catalog;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::rc::Rc;
+
+/// Which of the rows that have had a key are erased.
+#[derive(Clone, Copy, PartialEq)]
+pub enum KeyHolders {
+    All,
+    /// Only the last row, but also under its former keys.
+    Last,
+}
 
 /// Returns the number of the row's entries that were erased, and the number that still have values.
 /// `log` limits the erasure to one log. Raises an error if a log defers erasures for a legal hold.
@@ -40,7 +49,7 @@ pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, i64) {
     }
     let logs: Vec<_> = readers.iter().map(|reader| reader.log.table).collect();
     access::require_any_owned(&logs);
-    let counts = erase_records(&readers, &[key.to_owned()]);
+    let counts = erase_records(&readers, &[key.to_owned()], KeyHolders::All);
 
     if let Some(reader) = readers.into_iter().find(|reader| reader.is_current_log) {
         let row = spelling::as_in_table(AuditedRow::new(reader, key));
@@ -53,7 +62,12 @@ pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, i64) {
 /// and of entries that still have values. If a log defers erasures for a legal hold, they are
 /// queued until the hold is lifted, and not counted. An earlier log that the current user does not
 /// own is skipped with a warning.
-pub fn erase_records(readers: &[Rc<HistoryReader>], keys: &[String]) -> (i64, i64) {
+pub fn erase_records(
+    readers: &[Rc<HistoryReader>],
+    keys: &[String],
+    holders: KeyHolders,
+) -> (i64, i64) {
+    let mut keys = keys.to_vec();
     let mut sum = (0, 0);
     for reader in readers {
         if reader.is_current_log {
@@ -69,17 +83,29 @@ pub fn erase_records(readers: &[Rc<HistoryReader>], keys: &[String]) -> (i64, i6
             .flat_map(spelling::as_in_log);
         let records: Vec<_> = records.collect();
         let logged = LoggedTable::of(reader.clone());
-        let earlier = earlier_entries(&logged, reader.table, &records);
+        let mut ids: Vec<_> = records.iter().flat_map(|row| row.key.ids.clone()).collect();
+        let last = match holders {
+            KeyHolders::All => LastRows::default(),
+            KeyHolders::Last => LastRows::read(&logged, &ids),
+        };
+        // A row that began in this log has no entries under a previous primary key or in older logs.
+        ids.retain(|id| !last.begun.contains(id));
+        keys.retain(|key| !last.begun.contains(key));
+        let mut earlier = earlier_entries(&logged, reader.table, &ids);
+        for (key, entries) in last.under_former_keys {
+            earlier.entry(key).or_default().extend(entries);
+        }
+        let spared = &last.of_earlier_rows;
 
         if postponed::defers_erasures(&reader.log) {
-            records.iter().for_each(postpone);
+            records.iter().for_each(|row| postpone(row, spared));
             for (key, entries) in &earlier {
                 postponed::add(&reader.log, &personal::record(key), Some(entries));
             }
             continue;
         }
 
-        let (erased, kept) = erase(reader, &records);
+        let (erased, kept) = erase(reader, &records, spared);
         sum = (sum.0 + erased, sum.1 + kept);
         if !earlier.is_empty() {
             let (erased, kept) = entries::erase(&logged, &earlier);
@@ -132,11 +158,12 @@ pub fn all_readers(table: Oid) -> Vec<Rc<HistoryReader>> {
 
 /// Returns the ids of the row's entries. An erasure is limited to them, because rows of other
 /// tables in the same log can have the same key.
-fn own_entries(audited_row: &AuditedRow) -> BTreeSet<String> {
+fn own_entries(audited_row: &AuditedRow, spared: &HashSet<String>) -> BTreeSet<String> {
     audited_row
         .unparsed_changes()
         .into_iter()
         .map(|change| change.id)
+        .filter(|id| !spared.contains(id))
         .collect()
 }
 
@@ -146,12 +173,11 @@ fn own_entries(audited_row: &AuditedRow) -> BTreeSet<String> {
 fn earlier_entries(
     logged: &LoggedTable,
     table: Oid,
-    rows: &[AuditedRow],
+    keys: &[String],
 ) -> BTreeMap<String, BTreeSet<String>> {
-    let keys: Vec<_> = rows.iter().flat_map(|row| row.key.ids.clone()).collect();
     let mut by_key = BTreeMap::<_, BTreeSet<_>>::new();
     let present = logged.timeline().former_keys.len();
-    let found = earlier::entries(logged, &Table::existing(table), &keys).into_values();
+    let found = earlier::entries(logged, &Table::existing(table), keys).into_values();
     for entry in found.flat_map(|mut periods| periods.remove(&present).unwrap_or_default()) {
         by_key
             .entry(entry.key.unwrap_or_default())
@@ -161,19 +187,19 @@ fn earlier_entries(
     by_key
 }
 
-fn postpone(audited_row: &AuditedRow) {
-    let own = own_entries(audited_row);
+fn postpone(audited_row: &AuditedRow, spared: &HashSet<String>) {
+    let own = own_entries(audited_row, spared);
     for id in &audited_row.key.ids {
         postponed::add(&audited_row.reader.log, &personal::record(id), Some(&own));
     }
 }
 
-fn erase(reader: &Rc<HistoryReader>, rows: &[AuditedRow]) -> (i64, i64) {
+fn erase(reader: &Rc<HistoryReader>, rows: &[AuditedRow], spared: &HashSet<String>) -> (i64, i64) {
     let log = &reader.log;
     seal::with_changes_allowed(log, || {
         let mut records = BTreeMap::new();
         for row in rows {
-            let own = own_entries(row);
+            let own = own_entries(row, spared);
             for id in &row.key.ids {
                 records.insert(personal::record(id), own.clone());
             }
@@ -189,6 +215,7 @@ fn erase(reader: &Rc<HistoryReader>, rows: &[AuditedRow]) -> (i64, i64) {
         );
 
         let changes = rows.iter().flat_map(AuditedRow::unparsed_changes);
+        let changes = changes.filter(|change| !spared.contains(&change.id));
         let kept = changes.filter(|change| change.old.is_some() || change.new.is_some());
         (
             erased,

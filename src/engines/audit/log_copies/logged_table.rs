@@ -7,7 +7,6 @@
 
 use crate::attachment::table::Table;
 use crate::engines::audit::history::reader::HistoryReader;
-use crate::engines::audit::log::Log;
 use crate::engines::audit::log::access;
 use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::note::{self, TableIdentity};
@@ -15,6 +14,7 @@ use crate::engines::audit::log::notes;
 use crate::engines::audit::log::options;
 use crate::engines::audit::log::personal::ValueFormat;
 use crate::engines::audit::log::removal::postponed;
+use crate::engines::audit::log::{KeyType, Log};
 use crate::engines::audit::reading::layout::{EntryLayout, of_log};
 use crate::engines::audit::reading::names::TableAlias;
 use crate::engines::audit::reading::timeline::{ChangeKind, Timeline};
@@ -237,6 +237,14 @@ impl LoggedTable {
     /// Returns SQL for the id of entry `l`, as text.
     pub fn entry_id(&self) -> String {
         format!("{}::text", self.layout.log.key())
+    }
+
+    /// Returns an ORDER BY list that sorts the entries `l` of one row, oldest first.
+    pub fn entry_order(&self) -> String {
+        self.layout.sql(match self.layout.log.key_type() {
+            KeyType::Integer => "<entry_id>",
+            _ => "<happened_at>, <entry_id>",
+        })
     }
 
     /// Returns SQL for the primary key of the row that entry `l` is about, as text, or `None` if

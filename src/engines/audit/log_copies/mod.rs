@@ -10,13 +10,15 @@
 //! traces rows to their previous primary keys. [`deleted_keys`] scans a log for deleted rows, and
 //! [`stopped`] finds the logs of a table that is no longer audited. [`repetition`] stores the
 //! erasures that a transaction must repeat at its commit. [`erase`] implements
-//! `erase_audit_record`, and [`actors`] erases the user who made the changes.
+//! `erase_audit_record`, [`last_rows`] limits it to the last row with a key, and [`actors`]
+//! erases the user who made the changes.
 
 pub mod actors;
 pub mod deleted_keys;
 pub mod earlier;
 pub mod entries;
 pub(super) mod erase;
+mod last_rows;
 pub mod live;
 pub mod logged_table;
 pub mod repetition;
@@ -29,6 +31,7 @@ pub use super::reading::layout::{NEW, OLD};
 pub use super::source::Source;
 pub use super::spec::key_columns;
 
+use self::erase::KeyHolders;
 use self::logged_table::LoggedTable;
 use super::history::reader::HistoryReader;
 use super::spec::{AuditLog, Recording};
@@ -197,12 +200,12 @@ impl AuditedTable {
         Vec::from_iter(spec.and_then(|spec| spec.erasable.into_iter().next()))
     }
 
-    /// Erases the logged values of the rows with these keys, in the table's current log and in its
-    /// earlier logs that the current user owns. A log under a legal hold may postpone this. Warns
-    /// of entries that were not written as erasable.
+    /// Erases the logged values of the last rows with these keys, in the table's current log and in
+    /// its earlier logs that the current user owns. A log under a legal hold may postpone this.
+    /// Warns of entries that were not written as erasable.
     pub fn erase(&self, keys: &[String]) {
         if !keys.is_empty() {
-            let (_, kept) = erase::erase_records(self.readers(), keys);
+            let (_, kept) = erase::erase_records(self.readers(), keys, KeyHolders::Last);
             warn_of_kept(&self.table, kept);
         }
     }
