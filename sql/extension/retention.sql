@@ -119,7 +119,8 @@ Returns: The policy's name.
 
 Errors:
 - 22004: A required argument is NULL.
-- 22023: The combination of arguments is invalid.
+- 22023: The combination of arguments is invalid. Or an `anonymize` expression such as `now()` would rewrite the rows in every
+  run: it reads the current time but not its own column, and the policy writes neither its age column nor one of its condition.
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
 - 42804: The age column has an unsupported type.

@@ -5,7 +5,7 @@ errors! {
         "a policy of {table} also deletes rows of {reached} by cascade, whatever their age, and does not count them",
         "To keep such rows, exclude their parents with the argument \"condition\".";
     audit_log(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-        "{table} is an audit log, and its rows stay",
+        "cannot use a retention policy on {table}, because it is an audit log",
         "To delete old entries, set the log's retention period (option \"keep\") with community_core.set_option.";
     invalid_action(action: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "action \"{action}\" is unknown, or does not match the arguments \"columns\" and \"summary\"",
@@ -17,7 +17,7 @@ errors! {
         "a retention policy cannot be called \"{name}\"",
         "Pass a name of 1 to {longest} bytes.";
     not_an_age(table: &str, column: &str, type_name: &str) ERRCODE_DATATYPE_MISMATCH,
-        "column \"{column}\" of table {table} has type {type_name} and says no age",
+        "column \"{column}\" of table {table} has type {type_name}, so the age of a row cannot be computed from it",
         "Pass a column of type timestamptz, timestamp or date.";
     not_nullable(table: &str, column: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "column \"{column}\" of table {table} is NOT NULL",
@@ -26,7 +26,7 @@ errors! {
         "column \"{column}\" of table {table} cannot be set to {sql}: {reason}",
         "Pass an expression of the column's type.";
     no_key(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
-        "no column of {table} says which rows are summarized together",
+        "the argument \"columns\" has no grouping column for summary table {table}",
         "Add a grouping column that is not an aggregate, such as a day.";
     log_of_another(log: &str, table: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "{log} does not belong to the owner of {table}",
@@ -40,6 +40,9 @@ errors! {
     invalid_batch(rows: i32) ERRCODE_INVALID_PARAMETER_VALUE,
         "a batch cannot have {rows} rows",
         "Pass a batch size of at least 1.";
+    rewrites_rows(table: &str, column: &str, better: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "the policy would rewrite all old rows of {table} in every run, because the expression for column \"{column}\" reads the current time",
+        "To record when a row was anonymized, use {better}.";
     not_idempotent(table: &str, policy: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "retention policy \"{policy}\" of table {table} gives a row another value each time",
         "Use an expression that leaves an already anonymized row unchanged, such as a constant.";

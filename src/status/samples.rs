@@ -2,10 +2,10 @@
 //! use samples and row limits to read less of a large table, and check each table separately.
 
 use super::sql_check;
-use crate::attachment::finding::Finding;
+use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::guard;
 use crate::engines::retention::due::{self, ScanExtent};
-use crate::engines::retention::policy;
+use crate::engines::retention::{policy, timestamps};
 use crate::engines::rollup::repair::sample;
 
 const SAMPLED_PARENTS: i32 = 100;
@@ -16,7 +16,7 @@ const MOST_DUE_ROWS: i64 = 1000;
 pub fn retention() -> Vec<Finding> {
     guard::each(policy::all(None), |policy| {
         let due = due::of(
-            policy,
+            &policy,
             pgrx::datum::now(),
             Some(MOST_DUE_ROWS),
             ScanExtent::Brief,
@@ -28,7 +28,16 @@ pub fn retention() -> Vec<Finding> {
             due.oldest.into(),
             due.is_sample.into(),
         ];
-        sql_check::findings(include_str!("queries/retention_due.sql"), &arguments)
+        let mut finding =
+            sql_check::findings(include_str!("queries/retention_due.sql"), &arguments).pop()?;
+
+        if let Some(fix) = timestamps::correction(&policy, finding.level != Severity::Ok) {
+            finding.level = finding.level.max(Severity::Warn);
+            finding.detail += "; the policy sets a column to the current time, so its rows can be due again in every run";
+            finding.explanation = None;
+            finding.fixes.push(fix);
+        }
+        Some(finding)
     })
 }
 

@@ -7,10 +7,12 @@
 //! chunks, so that only that visit stays.
 //!
 //! The table needs no primary key. A row is identified by a locator, the text `tableoid|ctid|age`.
+//! The locator that a batch returns may end in `|xid`, the transaction id of the run's first batch.
 
 use super::idle;
 use super::log_copies::{LogCopies, restrict_to_rows};
 use super::policy::{self, Policy};
+use super::timestamps;
 use crate::attachment::table::Table;
 use crate::error::{self, retention as errors};
 use crate::pg::catalog::unpinned::TableWrite;
@@ -36,7 +38,7 @@ pub struct Batch<'a> {
     is_due: String,
     /// Locks up to $3 due rows for the cutoff $1, oldest first, and returns their locators. It
     /// starts after the locator $2, unless that is NULL. Skips rows that other sessions have
-    /// locked.
+    /// locked, and those that were written since the transaction in $2, if it has one.
     lock_sql: String,
     /// Applies the action to the rows with the locators $1, and returns their count. Returns NULL
     /// if repeating the action would change an updated row again, as with `name = md5(name)`.
@@ -79,6 +81,8 @@ impl<'a> Batch<'a> {
                 "SELECT concat_ws('|', t.tableoid, t.ctid, {age}) FROM {name} AS t WHERE {is_due}
                      AND ($2::text IS NULL OR ({age}, t.tableoid, t.ctid)
                           > (split_part($2, '|', 3)::{age_type}, split_part($2, '|', 1)::oid, split_part($2, '|', 2)::tid))
+                     AND (coalesce(split_part($2, '|', 4), '') = ''
+                          OR age(t.xmin) NOT BETWEEN 0 AND age(nullif(split_part($2, '|', 4), '')::xid))
                  ORDER BY {age}, t.tableoid, t.ctid LIMIT $3 FOR UPDATE OF t SKIP LOCKED"
             ),
             age,
@@ -136,6 +140,17 @@ impl<'a> Batch<'a> {
 
         let copies = LogCopies::of(self.policy);
         let table = Table::existing(self.policy.table);
+        // An UPDATE gives a row a new `ctid`, which can be after the last locator. If the policy
+        // sets a column to `now()`, the row is due again in the next batch, which must skip it.
+        if let Some(last) = &mut outcome.last
+            && !timestamps::stamped_columns(&table, &self.policy.spec).is_empty()
+        {
+            let first_xid = after.and_then(|locator| locator.split('|').nth(3));
+            let own_xid =
+                query::values::<String>("SELECT pg_current_xact_id()::xid::text", &[]).concat();
+            *last += &format!("|{}", first_xid.unwrap_or(&own_xid));
+        }
+
         let path = policy::trigger_path(&table, &self.policy.spec);
 
         // Try all rows at once. The chunk shrinks to an eighth after an error, until a single row

@@ -6,6 +6,7 @@
 use super::batch::Batch;
 use super::policy::{Policy, all, open, trigger_path, with_fixed_settings};
 use super::spec::{LOG_COLUMNS, Retention, TRIGGER_PREFIX};
+use super::timestamps;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
 use crate::attachment::{check, module_script, side_tables, store};
@@ -45,6 +46,7 @@ pub fn create(
     lock_for_create(&Table::existing(table), &spec);
 
     let replaced = replaced_by(table, &spec);
+    timestamps::refuse_if_new(&Table::existing(table), &spec, &replaced);
     warn_of_replaced(&spec, &replaced);
     if spec.deletes_rows() {
         warn_of_cascades(table, &table_name);

@@ -8,7 +8,8 @@
 //! migrations. The procedure `apply_retention`, in `sql/extension/retention.sql`, runs one
 //! [`batch`] per transaction. If the table is audited, [`log_copies`] can erase the rows' logged
 //! values too. For the health checks, [`due`] counts the expired rows in the table, and [`expired`]
-//! finds expired values in its audit log.
+//! finds expired values in its audit log. [`timestamps`] finds the policies that would rewrite their
+//! rows in every run.
 
 mod batch;
 mod create;
@@ -19,6 +20,7 @@ mod idle;
 mod log_copies;
 pub mod policy;
 pub mod spec;
+pub mod timestamps;
 
 use self::spec::Retention;
 use crate::error::{self, required, retention as errors};

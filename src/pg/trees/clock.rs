@@ -29,6 +29,20 @@ pub fn is_read_by(view: Oid, mut exempt: &CStr) -> bool {
         })
 }
 
+/// Checks whether an expression reads the clock.
+///
+/// # Safety
+/// `node` is an analyzed expression.
+pub(super) unsafe fn is_read_in(node: *mut Node) -> bool {
+    let mut exempt = c"";
+    // SAFETY: expression_tree_walker visits only the children of its node, so it gets a list with
+    // the expression. The context has the type that `has_clock` expects.
+    unsafe {
+        let list = pg_sys::lappend(std::ptr::null_mut(), node.cast()).cast();
+        pg_sys::expression_tree_walker(list, Some(has_clock), (&raw mut exempt).cast())
+    }
+}
+
 #[pg_guard]
 unsafe extern "C-unwind" fn has_clock(node: *mut Node, exempt: *mut c_void) -> bool {
     // SAFETY: the tag of a node tells its struct, and the context is that of `is_read_by`.
