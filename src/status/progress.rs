@@ -18,6 +18,9 @@ pub struct Tries {
     pub last: Option<i64>,
     /// The number of runs that began the task since it last finished.
     pub unfinished: i32,
+    /// A step of the task has used up the time of the last run that began it, or that run was
+    /// cancelled during such a step, as by `statement_timeout`.
+    pub is_slow: bool,
 }
 
 /// The stored position of a verification. `marks` is where the table's new rows begin, and `place`
@@ -52,11 +55,16 @@ pub fn list(tasks: Vec<String>, is_complete: bool) -> HashMap<String, Tries> {
          INSERT INTO community_state.maintenance_progress (task) SELECT unnest($1) ON CONFLICT DO NOTHING",
         &[tasks.into(), is_complete.into()],
     );
-    let all = "SELECT task, tried_at, unfinished FROM community_state.maintenance_progress";
-    HashMap::from_iter(query::rows(all, &[], |row| {
-        let last = row.get(2).map(TimestampWithTimeZone::into_inner);
-        let unfinished = row.required(3);
-        (row.required(1), Tries { last, unfinished })
+    let all = "SELECT task, tried_at, unfinished, unfinished > 0 AND coalesce(obstacle = $1, true)
+               FROM community_state.maintenance_progress";
+    let time_limit = Obstacle::TimeLimit.stored();
+    HashMap::from_iter(query::rows(all, &[time_limit.into()], |row| {
+        let tries = Tries {
+            last: row.get(2).map(TimestampWithTimeZone::into_inner),
+            unfinished: row.required(3),
+            is_slow: row.required(4),
+        };
+        (row.required(1), tries)
     }))
 }
 
@@ -72,6 +80,8 @@ pub fn start(task: &str, run: TimestampWithTimeZone) {
 #[derive(Clone, Copy)]
 pub enum Obstacle {
     TimeLimit,
+    /// The task has more batches, and none of them was too slow.
+    Backlog,
     Lock,
     Conflict,
 }
@@ -81,16 +91,18 @@ impl Obstacle {
     pub fn stored(self) -> &'static str {
         match self {
             Obstacle::TimeLimit => "the time limit was reached",
+            Obstacle::Backlog => "the last one left work to the next",
             Obstacle::Lock => "another session held a lock",
             Obstacle::Conflict => "it conflicted with another transaction",
         }
     }
 }
 
-pub fn give_up(task: &str, obstacle: Obstacle) {
+/// Stores why the task is unfinished, should the run end now. It is `None` during the task's steps.
+pub fn set_obstacle(task: &str, obstacle: Option<Obstacle>) {
     write(
         "UPDATE community_state.maintenance_progress SET obstacle = $2 WHERE task = $1",
-        &[task.into(), obstacle.stored().into()],
+        &[task.into(), obstacle.map(Obstacle::stored).into()],
     );
 }
 

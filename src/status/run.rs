@@ -4,9 +4,12 @@
 //! task with more to do goes to the end of the queue, so its backlog delays no other task. The
 //! start of a task is committed before its first step, so even a cancelled call is recorded.
 //!
-//! Retention and verification steps start at 5,000 rows, or fewer under a short time limit or after
-//! an unfinished attempt. The size doubles while steps finish quickly, for retention up to 10,000
-//! rows.
+//! The size of a step starts at 5,000 rows, or fewer under a short time limit. It doubles while
+//! steps finish quickly, for retention up to 10,000 rows.
+//!
+//! A task is *slow* if one of its own steps has used up a run's time, as a DELETE with a hanging
+//! trigger does. In the next runs it starts with smaller batches, after the other tasks have
+//! finished. If these leave it no time in one run, it starts in the middle of the next.
 
 use super::outcome::TaskOutcome;
 use super::progress::{self, Obstacle};
@@ -36,6 +39,9 @@ const FEWEST_ROWS: i64 = 100;
 pub struct MaintenanceRun {
     identity: RunIdentity,
     deadline: Deadline,
+    /// A step that the time limit cancels makes its task slow only if it has run this long. A
+    /// shorter one has merely begun too late.
+    slow_step: Duration,
     queue: VecDeque<QueuedTask>,
 }
 
@@ -44,6 +50,24 @@ struct QueuedTask {
     /// The number of rows that the task's next step should process.
     rows: i64,
     is_started: bool,
+    is_slow: bool,
+    /// Other tasks go first as long as the run has more time left than this.
+    turn: Duration,
+}
+
+impl QueuedTask {
+    /// Returns the obstacle to record if the run ends without a timeout of the task's own.
+    fn obstacle_at_end(&self) -> Obstacle {
+        if self.is_slow {
+            Obstacle::TimeLimit
+        } else {
+            Obstacle::Backlog
+        }
+    }
+
+    fn record(&self, obstacle: Option<Obstacle>) {
+        as_state_owner(|| progress::set_obstacle(&self.task.statement, obstacle));
+    }
 }
 
 impl MaintenanceRun {
@@ -67,10 +91,12 @@ impl MaintenanceRun {
         as_state_owner(crate::state::take_over);
         as_state_owner(crate::state::settings::remember);
 
+        let slow_step = deadline.time_left() / 4;
         let queue = plan(deadline);
         let mut run = MaintenanceRun {
             identity,
             deadline,
+            slow_step,
             queue,
         };
         run.start_next();
@@ -85,6 +111,9 @@ impl MaintenanceRun {
             return None;
         };
         if self.deadline.time_left().is_zero() {
+            if queued.is_started {
+                queued.record(Some(queued.obstacle_at_end()));
+            }
             let tasks = self.queue.len() + 1;
             notice!(
                 "maintain() has reached its time limit, and leaves {tasks} tasks to its next call"
@@ -107,12 +136,19 @@ impl MaintenanceRun {
                 if 4 * clock.elapsed() < self.deadline.time_left().min(LONGEST_STEP) {
                     queued.rows = (2 * queued.rows).min(1000 * SLICE);
                 }
+                queued.turn = Duration::MAX;
+                queued.record(Some(queued.obstacle_at_end()));
                 self.queue.push_back(queued);
             }
             Ok(outcome) => as_state_owner(|| progress::finish(statement, outcome.problem())),
             Err(failure) => match obstacle(&failure) {
                 Some(obstacle) => {
-                    as_state_owner(|| progress::give_up(statement, obstacle));
+                    queued.record(Some(match obstacle {
+                        Obstacle::TimeLimit if clock.elapsed() < self.slow_step => {
+                            queued.obstacle_at_end()
+                        }
+                        other => other,
+                    }));
                     notice!(
                         "maintain() did not finish {statement}: {}",
                         obstacle.stored()
@@ -126,23 +162,31 @@ impl MaintenanceRun {
         Some(self)
     }
 
-    /// Records the start of the next task in the current transaction, which commits before that
-    /// task's first step.
+    /// Moves the next task to the front, and records its start in the current transaction, which
+    /// commits before that task's step.
     fn start_next(&mut self) {
-        if let Some(queued) = self.queue.front_mut()
-            && !queued.is_started
-            && !self.deadline.time_left().is_zero()
-        {
+        let time_left = self.deadline.time_left();
+        if time_left.is_zero() {
+            return;
+        }
+        let next = self.queue.iter().position(|one| time_left <= one.turn);
+        let Some(mut queued) = self.queue.remove(next.unwrap_or(0)) else {
+            return;
+        };
+
+        if queued.is_started {
+            queued.record(None);
+        } else {
             as_state_owner(|| progress::start(&queued.task.statement, self.identity.start));
             queued.is_started = true;
         }
+        self.queue.push_front(queued);
     }
 }
 
 /// Orders the tasks by when they were last started, so those that the last run did not reach come
-/// first. Among those of one run, an unfinished task comes last, but first on every third attempt,
-/// in case it needs the time of a whole run. Each unfinished attempt halves its initial batch size,
-/// down to [`FEWEST_ROWS`].
+/// first. The initial batch size of a slow task is halved for each unfinished attempt, down to
+/// [`FEWEST_ROWS`].
 fn plan(deadline: Deadline) -> VecDeque<QueuedTask> {
     let mut is_complete = true;
     let tasks = as_state_owner(|| {
@@ -157,18 +201,33 @@ fn plan(deadline: Deadline) -> VecDeque<QueuedTask> {
     let statements: Vec<_> = tasks.iter().map(|task| task.statement.clone()).collect();
     let known = as_state_owner(|| progress::list(statements, is_complete));
     let of = |task: &Task| known.get(&task.statement).copied().unwrap_or_default();
-    tasks.sort_by_cached_key(|task| {
-        let progress::Tries { last, unfinished } = of(task);
-        (last, unfinished % 3 != 2, unfinished > 0)
-    });
+    tasks.sort_by_cached_key(|task| (of(task).last, of(task).unfinished > 0));
+    let last_run = tasks.last().and_then(|task| of(task).last);
 
     // Make the first batch fit into the time limit, assuming five rows per millisecond, which even
     // a slow server achieves.
     let rows = (5 * deadline.time_left().as_millis()).min(SLICE as u128) as i64;
-    let queued = |task: Task| QueuedTask {
-        rows: (rows >> of(&task).unfinished.clamp(0, 8)).max(FEWEST_ROWS),
-        task,
-        is_started: false,
+    let queued = |task: Task| {
+        let tries = of(&task);
+        let halvings = if tries.is_slow {
+            tries.unfinished.clamp(0, 8)
+        } else {
+            0
+        };
+        let turn = if !tries.is_slow {
+            Duration::MAX
+        } else if tries.last < last_run {
+            deadline.time_left() / 2
+        } else {
+            Duration::ZERO
+        };
+        QueuedTask {
+            task,
+            rows: (rows >> halvings).max(FEWEST_ROWS),
+            is_started: false,
+            is_slow: tries.is_slow,
+            turn,
+        }
     };
     tasks.into_iter().map(queued).collect()
 }
