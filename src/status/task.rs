@@ -9,6 +9,7 @@ use super::verification::{self, chains::Chains, pages::Pages};
 use super::{progress, recurring, validation};
 use crate::attachment::daily::DailyCheck;
 use crate::attachment::table::Table;
+use crate::engines::person::starts::queue::ErasureQueue;
 use crate::engines::rollup::repair::validate;
 use crate::engines::{self, audit};
 use crate::installer::adopted;
@@ -37,6 +38,8 @@ enum Work {
     /// repeated as long as it returns a row, and an error is also recorded in
     /// `community_state.module_run`.
     CatchUp,
+    /// The pending erasures of people, which the first step lists.
+    Erasures(Option<ErasureQueue>),
     /// The retention policies of all tables. [`Task::split_by_policy`] makes one task for each.
     AllRetention,
     Retention {
@@ -180,8 +183,8 @@ impl Task {
         }
     }
 
-    /// Executes the task, or its next batch. `rows` limits the batches of retention policies and
-    /// verifications; other tasks choose their own batch size.
+    /// Executes the task, or its next batch. `rows` limits the batches of erasures, retention
+    /// policies and verifications; other tasks choose their own batch size.
     pub fn step(&mut self, identity: RunIdentity, rows: i64) -> TaskOutcome {
         let statement = self.statement.as_str();
         let verify =
@@ -198,6 +201,14 @@ impl Task {
                 policy,
                 after,
             } => apply_retention(*table, policy, after, identity, rows.min(RETENTION_BATCH)),
+            Work::Erasures(queue) => as_state_owner(|| {
+                let queue = queue.get_or_insert_with(ErasureQueue::list);
+                if queue.run_batch(rows as usize) {
+                    TaskOutcome::HasMore
+                } else {
+                    TaskOutcome::Done
+                }
+            }),
             Work::Validation(parent) => as_state_owner(|| validate_batch(*parent)),
             Work::Rollups { parent, children } => as_state_owner(|| {
                 let pages = Pages::of(parent, children);
@@ -229,6 +240,7 @@ fn statements(query: &String, arguments: &[DatumWithOid]) -> Vec<OrderedTask> {
         let work = match kind.as_deref() {
             Some("batches") => Work::Batches,
             Some("catch_up") => Work::CatchUp,
+            Some("erasures") => Work::Erasures(None),
             Some("retention") => Work::AllRetention,
             _ => Work::Statement,
         };

@@ -16,7 +16,8 @@ SELECT 2, 1, format('SELECT community_core.refresh_benchmark(%L)', b.name) FROM 
 -- maintain() replaces this with one task for each retention policy.
 SELECT 3, 1, 'CALL community_core.apply_retention()', 'retention';
 
-SELECT 3, 0, 'SELECT community_core.repeat_erasures()' WHERE community_core.has_due_erasures();
+-- maintain() does the work of this statement in batches.
+SELECT 3, 0, 'SELECT community_core.repeat_erasures()', 'erasures' WHERE community_core.has_due_erasures();
 
 SELECT 3, 2, format('SELECT FROM community_core.cut_audit_batch(%L) WHERE has_more', log), 'batches'
 FROM community_core.audit_logs_to_cut() AS log;

@@ -65,7 +65,7 @@ pub fn take_erased(
     named: Option<&str>,
     waiting: &WaitingEntries,
 ) -> Vec<ErasedRow> {
-    let is_erased = |entry: &UndoEntry| !entry.has_values() || waiting.contains(&entry.id);
+    let is_erased = |entry: &UndoEntry| !entry.has_values() || waiting.contains_undone(&entry.id);
     let mut positions = HashMap::new();
     let mut rows = Vec::<ErasedRow>::new();
     for entry in entries.iter().filter(|entry| is_erased(entry)) {

@@ -73,6 +73,9 @@ pub struct WaitingEntries {
     pub known: KnownWaits,
     log: Oid,
     ids: RefCell<HashSet<String>>,
+    /// The waiting people whose entries have not been searched for, because their erasure covers no
+    /// table of the undone transactions. Only a deleted parent row can make that necessary.
+    unsearched: RefCell<Vec<WaitingPerson>>,
     /// The waiting people whose own row the undone transactions have marked or deleted. Their
     /// entries are used until an attempt shows that the undo does not restore them.
     returning: RefCell<Vec<WaitingPerson>>,
@@ -100,13 +103,17 @@ impl WaitingEntries {
             .collect();
         let mut removed = HashSet::new();
         let mut deletions = HashSet::new();
+        let mut changed_tables = HashSet::new();
         for entry in entry_ids
             .iter()
             .flat_map(|id| entries::of_transaction(layout, id))
         {
+            let Some(index) = table_index_of_entry(&tables, &entry.origin) else {
+                continue;
+            };
+            changed_tables.insert(tables[index].oid);
             if entry.operation != Operation::Insert
                 && let Some(key) = &entry.key
-                && let Some(index) = table_index_of_entry(&tables, &entry.origin)
                 && let Some(person) = by_key.get(&(tables[index].oid, key))
                 && entry.moment <= Some(person.deleted_at)
                 // Undoing any other UPDATE of her row, as in a bulk edit, cannot restore her.
@@ -126,15 +133,31 @@ impl WaitingEntries {
             known,
             log: layout.log.table,
             ids: RefCell::default(),
+            unsearched: RefCell::default(),
             returning: RefCell::new(returning.collect()),
             deletions,
         };
-        found.add_entries_of(&people);
+        if preview::may_reach(&people, &Vec::from_iter(changed_tables)) {
+            found.add_entries_of(&people);
+        } else {
+            found.unsearched.replace(people);
+        }
         found
     }
 
-    pub fn contains(&self, entry_id: &str) -> bool {
+    /// Checks an entry of one of the undone transactions.
+    pub fn contains_undone(&self, entry_id: &str) -> bool {
         self.ids.borrow().contains(entry_id)
+    }
+
+    /// Checks any entry of the log.
+    pub fn contains(&self, entry_id: &str) -> bool {
+        // The undo's writes cannot mislead this search, because they are in tables that it ignores.
+        let people = self.unsearched.take();
+        if !people.is_empty() {
+            self.add_entries_of(&people);
+        }
+        self.contains_undone(entry_id)
     }
 
     pub fn has_returning_people(&self) -> bool {
@@ -177,9 +200,10 @@ pub fn blocks_restore(
 ) -> bool {
     let mut people = known.deleted_since(layout, Some(entry_id));
     people.retain(|one| !target.relatives.contains(&one.people) || one.id != target.key_text(key));
-    Snapshot::Latest
-        .run(|| preview::entries_of(&people, layout.log.table))
-        .contains(entry_id)
+    preview::may_reach(&people, &target.relatives)
+        && Snapshot::Latest
+            .run(|| preview::entries_of(&people, layout.log.table))
+            .contains(entry_id)
 }
 
 fn identity(person: &WaitingPerson) -> (Oid, &str, i64) {

@@ -42,7 +42,7 @@ pub fn findings() -> Vec<Finding> {
 }
 
 fn overwritten_ids(people: &Table) -> Option<Vec<String>> {
-    let ids = pending::remaining_ids(people.oid);
+    let ids = pending::remaining_ids(people.oid, None);
     if ids.is_empty() {
         return None;
     }

@@ -7,7 +7,7 @@ use crate::attachment::fix::{Fix, select};
 use crate::attachment::guard;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::{AuditedTable, Source};
-use crate::engines::person::erasure::{job, pending};
+use crate::engines::person::erasure::job;
 use crate::engines::person::map::{self, defaults};
 use crate::engines::person::starts::marks;
 use crate::pg::catalog::quote_literal;
@@ -50,12 +50,7 @@ pub fn findings() -> Vec<Finding> {
 }
 
 fn unerased_ids(people: &Table) -> Vec<String> {
-    let mut ids = marks::marked_ids(people.oid, None);
-    if !ids.is_empty() {
-        for id in pending::stored_ids(people.oid) {
-            ids.remove(&id);
-        }
-    }
+    let mut ids = marks::ids_without_erasure(people);
     for id in ids_with_only_erased_entries(people, ids.iter().cloned().collect()) {
         ids.remove(&id);
     }

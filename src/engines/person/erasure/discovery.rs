@@ -52,23 +52,25 @@ impl Reason {
     }
 
     /// Runs `work`. For [`Reason::Deletion`], an error is returned as its message so that the
-    /// DELETE can succeed, unless it is transient, such as a deadlock. All other errors are raised.
+    /// DELETE can succeed, unless it is transient, such as a deadlock. A repetition does that only
+    /// for a missing privilege, so that a table of another owner does not stop it in all the others.
+    /// All other errors are raised.
     fn attempt<T>(self, work: impl FnOnce() -> T) -> Result<T, String> {
-        match self {
-            Reason::Deletion => attempt(work).map_err(|failure| {
-                if is_transient(sql_error_code(&failure)) {
-                    failure.rethrow()
-                } else {
-                    message(&failure)
-                }
-            }),
-            _ => Ok(work()),
-        }
+        let is_skipped: fn(PgSqlErrorCode) -> bool = match self {
+            Reason::Deletion => |code| !is_transient(code),
+            Reason::Repetition(_) => |code| code == PgSqlErrorCode::ERRCODE_INSUFFICIENT_PRIVILEGE,
+            Reason::Request | Reason::Verification => return Ok(work()),
+        };
+        attempt(work).map_err(|failure| {
+            if !is_skipped(sql_error_code(&failure)) {
+                failure.rethrow();
+            }
+            message(&failure)
+        })
     }
 
-    /// Runs `work` on the log entries of `table`. For [`Reason::Deletion`], a permanent error
-    /// becomes a warning that the log retains the person's values, and the result is
-    /// `T::default()`.
+    /// Runs `work` on the log entries of `table`. An error that [`Reason::attempt`] returns becomes a
+    /// warning that the log retains the person's values, and the result is `T::default()`.
     pub fn guard<T: Default>(self, table: &Table, work: impl FnOnce() -> T) -> T {
         self.attempt(work).unwrap_or_else(|reason| {
             pgrx::warning!(

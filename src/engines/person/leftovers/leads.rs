@@ -24,13 +24,16 @@ use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch}
 use crate::engines::person::erasure::attribution::key_of;
 use crate::engines::person::erasure::discovery::{self, Discovery, Reason};
 use crate::engines::person::erasure::logged_rows::{self, LoggedRows};
-use crate::engines::person::erasure::row_history::{HistoryVersion, RowHistory, history_at};
+use crate::engines::person::erasure::row_history::{
+    HistoryVersion, RowHistory, RowStatus, history_at,
+};
 use crate::engines::person::erasure::{job, pending, unique_values};
 use crate::engines::person::map::defaults;
 use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, LinkValue, Person};
 use crate::engines::person::spec::Id;
+use crate::engines::person::starts::marks;
 use crate::pg::catalog;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use pgrx::pg_sys::Oid;
@@ -52,7 +55,7 @@ pub enum Lead {
     Living,
     /// The logs do not show who the referenced row belonged to, or whether that person was deleted.
     Unknown,
-    /// The person has been deleted.
+    /// The person has been deleted, or was erased and is still marked as deleted.
     Departed,
     /// The person has been erased, but the entry was written after the last search for their data.
     /// The next search will read it.
@@ -127,7 +130,7 @@ fn last_search_times(links: &[Link], people: &[ColumnRef]) -> FxHashMap<LinkRefe
     // The last search has skipped the shared rows that were deleted less than `erase_after` before.
     let delay = job::delay_of_shared_rows(links).unwrap_or(0);
 
-    for erasure in pending::read(None) {
+    for erasure in pending::all() {
         let person = Person {
             ids: vec![erasure.id],
             ..Person::default()
@@ -275,10 +278,18 @@ impl LinkGraph<'_> {
             Some(table) => live::has_keys(&table, &columns, &texts),
             None => vec![false; texts.len()],
         };
+        // A marked person keeps their row, but has departed once they are erased.
+        let mut departed = HashSet::new();
+        if link.parent.is_none() {
+            let erased = pending::remaining_ids(table, Some(texts.clone()));
+            departed = marks::marked_ids(table, erased);
+        }
         let mut deleted: Vec<_> = values
             .into_iter()
             .zip(is_live)
-            .filter(|(value, is_live)| !is_live || reused.contains(value))
+            .filter(|(value, is_live)| {
+                !is_live || reused.contains(value) || departed.contains(&value[0])
+            })
             .map(|(value, _)| (value, Vec::new()))
             .collect();
 
@@ -537,7 +548,9 @@ impl DeletedParents<'_> {
                 let Some(history) = history_at(&histories, entry_time) else {
                     continue;
                 };
-                if rows.lives_on(history) {
+                // A person who has a row with this id is in `deleted` only as an erased, marked one.
+                let is_marked = link.parent.is_none() && history.status == RowStatus::Live;
+                if rows.lives_on(history) && !is_marked {
                     return Lead::Living;
                 }
                 // Skip a parent whose entries from the child's time onwards are erased. Its

@@ -1,6 +1,7 @@
 //! Finds *leftovers*: erasable audit log entries with values of deleted rows, which no automatic
 //! erasure will remove. They are *departed* if the row belonged to a deleted person, such as a user
-//! removed by TRUNCATE, and *unknown* if the logs do not show its owner.
+//! removed by TRUNCATE, or to an erased person who is still marked as deleted. They are *unknown*
+//! if the logs do not show its owner.
 //!
 //! An erasure starts at a person and finds their rows. The `search` works in the other direction:
 //! it lists the deleted rows of a log, and `leads` follows their foreign keys to a person.
@@ -19,7 +20,7 @@ use self::search::Leftover;
 use super::erasure::logged_rows::LoggedRows;
 use super::erasure::pending;
 use super::map::defaults;
-use super::starts::request;
+use super::starts::queue::ErasureQueue;
 use crate::attachment::argument;
 use crate::attachment::daily::DailyCheck;
 use crate::attachment::finding::Finding;
@@ -29,7 +30,6 @@ use crate::engines::audit::log_copies::{self, entries};
 use crate::error::{self, person as errors};
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{self, quote_ident, quote_literal, unpinned};
-use crate::pg::context::with_settings;
 use crate::pg::limited::{MemoryGrowth, in_scratch_memory};
 use crate::pg::query::{self, Uncached};
 use crate::pg::rows::spool::{Extent, Spool};
@@ -91,8 +91,12 @@ struct LeftoverCounts {
 fn count(log: &Table) {
     // `maintain()` repeats recent erasures daily, but that task may run after this one. Run it
     // first, because the count skips the entries that the next repetition is expected to erase.
+    // Leave a large purge to that task, which commits between its batches.
     if pending::is_due() {
-        with_settings(&[(c"timezone", "UTC")], request::search_again);
+        let queue = ErasureQueue::list();
+        if !queue.has_backlog() {
+            queue.run_all();
+        }
     }
 
     let mut counts = BTreeMap::new();

@@ -1,4 +1,4 @@
-//! Resumes and reports the erasures that wait for a deadline, because of the log option
+//! Resumes the erasures that wait for a deadline, because of the log option
 //! `erase_after`, or because the person was *marked* as deleted under the option `deleted_if`.
 //!
 //! An undo that restores a person cancels their erasure. So if a deleted id exists at the deadline,
@@ -6,7 +6,6 @@
 //! the deletion are then erased, and the later ones are retained.
 
 use super::marks;
-use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{LoggedTable, NOW};
 use crate::engines::audit::log_copies::waiting::{self, Wait, WaitCause};
@@ -25,33 +24,25 @@ use pgrx::pg_sys::Oid;
 use pgrx::prelude::ToIsoString;
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-/// Ends the delays whose deadline has passed, and returns whether there were any. The caller then
-/// erases these people like those after a legal hold, except for the ids that have returned.
-pub fn end_due_delays(pending: &[PendingErasure]) -> bool {
-    let due = waiting::all().into_iter().filter(|one| one.is_due);
-    let mut tables: Vec<_> = due.map(|one| one.people).collect();
-    tables.dedup();
-    for people in &tables {
-        end_delays_of(*people, pending);
-    }
-    !tables.is_empty()
-}
-
-fn end_delays_of(people: Oid, pending: &[PendingErasure]) {
+/// Ends the delays of the people `ids` whose deadline has passed. The caller has locked their pending
+/// erasures. It then erases these people like those after a legal hold, except for the ids that
+/// have returned.
+pub fn end_due_delays(people: Oid, ids: &[String]) {
     let Some(key) = defaults::key_of(people) else {
         return;
     };
+    if waiting_ids(people, ids).is_empty() {
+        return;
+    }
     let links = job::links(Some(people));
     let job = Job::new(&links, key.clone(), Reason::Deletion);
     if job.find_log(LoggedTable::is_on_hold).is_some() {
         return;
     }
 
-    let due = waiting::take_due(people);
-    let later = waiting::of_table(people, None)
-        .into_iter()
-        .map(|wait| wait.id);
-    let extents = extents(&key, &due, &later.collect());
+    let pending = pending::of_people(people, ids.to_vec());
+    let due = waiting::take_due(people, ids.to_vec());
+    let extents = extents(&key, &due, &waiting_ids(people, ids));
 
     // The caller's search cancels the erasure of an id that exists, unless `row_stays` is set.
     let staying = extents
@@ -60,12 +51,17 @@ fn end_delays_of(people: Oid, pending: &[PendingErasure]) {
     let staying = staying.map(|(id, _)| id.clone()).collect();
     pending::set_row_stays(people, extents.keys().cloned().collect(), staying);
 
-    for (until, erasures) in by_time(people, pending, &extents) {
+    for (until, erasures) in by_time(people, &pending, &extents) {
         if until != NOW {
             let (mut job, person, known) = job_until(&links, &key, &erasures, until);
             job.run(&person, known);
         }
     }
+}
+
+pub fn waiting_ids(people: Oid, among: &[String]) -> HashSet<String> {
+    let waits = waiting::of_table(people, Some(among.to_vec()));
+    waits.into_iter().map(|wait| wait.id).collect()
 }
 
 /// What the end of a wait erases.
@@ -84,7 +80,7 @@ enum Extent {
 fn extents(key: &ColumnRef, waits: &[Wait], later: &HashSet<String>) -> HashMap<String, Extent> {
     let ids: Vec<_> = waits.iter().map(|wait| wait.id.clone()).collect();
     let present = search::existing_ids(key, ids.clone());
-    let marked = marks::marked_ids(key.table, Some(ids));
+    let marked = marks::marked_ids(key.table, ids);
 
     let mut extents = HashMap::new();
     for Wait { id, cause, at } in waits {
@@ -169,9 +165,7 @@ pub(super) fn job_until<'a>(
 /// afterwards. A person's erasure goes on waiting for the other logs that it covers.
 pub fn carry_out_in(log: Oid) {
     let waiting: Vec<_> = waiting::all().into_iter().map(|one| one.people).collect();
-    let deferred = pending::read(None)
-        .into_iter()
-        .filter(|one| one.is_deferred());
+    let deferred = pending::list().into_iter().filter(|one| one.is_deferred);
     let mut tables: Vec<_> = deferred.map(|erasure| erasure.people).collect();
     tables.extend(&waiting);
     tables.sort_by_key(|table| table.to_u32());
@@ -195,7 +189,7 @@ pub fn carry_out_in(log: Oid) {
             continue;
         }
 
-        for (until, erasures) in as_if_due(&key, &pending::read(None)) {
+        for (until, erasures) in as_if_due(&key, &pending::all()) {
             let (mut job, person, known) = job_until(&links, &key, &erasures, until);
             job.only_log = Some(log);
             let found = job.run(&person, known.clone());
@@ -203,7 +197,7 @@ pub fn carry_out_in(log: Oid) {
                 pending::forget(people, person.ids);
             } else if until == NOW {
                 // The erased entries may have been all that led to rows in the other logs.
-                pending::add(people, person.ids, found.without(&known));
+                job.store_keys(person.ids, found.without(&known));
             }
         }
     }
@@ -211,8 +205,8 @@ pub fn carry_out_in(log: Oid) {
 
 /// Tells the caller of `undeclare_people` that the table's waiting erasures will not run.
 pub fn warn_of_discarded(people: Oid) {
-    let mut waiting = pending::read(None);
-    waiting.retain(|erasure| erasure.people == people && erasure.is_deferred());
+    let mut waiting = pending::list();
+    waiting.retain(|erasure| erasure.people == people && erasure.is_deferred);
     if !waiting.is_empty() && defaults::key_of(people).is_some() {
         let table = Table::existing(people).name.to_string();
         errors::waiting_discarded(&table, waiting.len()).report(PgLogLevel::WARNING);
@@ -220,7 +214,7 @@ pub fn warn_of_discarded(people: Oid) {
 }
 
 /// Returns the option that has caused the oldest wait of the people `ids`, or of all for `None`.
-fn delaying_option(people: Oid, ids: Option<Vec<String>>) -> &'static str {
+pub fn delaying_option(people: Oid, ids: Option<Vec<String>>) -> &'static str {
     match waiting::of_table(people, ids).first() {
         Some(wait) if wait.cause == WaitCause::Mark => DELETED_IF,
         _ => "erase_after",
@@ -235,22 +229,4 @@ pub fn warn_if_waiting(people: Oid, id: &str) {
         errors::erasure_is_delayed(option, id, &one.due_at.to_iso_string())
             .report(PgLogLevel::WARNING);
     }
-}
-
-/// Returns an informational finding (level `ok`) with the number of waiting people, for each of the
-/// caller's tables of people that has any.
-pub fn findings() -> Vec<Finding> {
-    let all = waiting::all();
-    let by_table = all.chunk_by(|one, other| one.people == other.people);
-    let findings = by_table.filter_map(|own| {
-        let table = Table::of(own[0].people).filter(Table::is_owned_by_caller)?;
-        let detail = format!(
-            "the option {} delays the erasure of deleted people: {} waiting, the first until {}",
-            delaying_option(table.oid, None),
-            own.len(),
-            own[0].due_at.to_iso_string()
-        );
-        Some(Finding::new(Severity::Ok, &table.name, detail).with_value(own.len() as i64))
-    });
-    findings.collect()
 }

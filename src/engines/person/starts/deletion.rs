@@ -30,7 +30,7 @@ use crate::pg::transaction;
 use crate::pg::transaction::deferred::{self, Stage};
 use pgrx::pg_sys::{Oid, TimestampTz, TransactionId};
 use std::cell::RefCell;
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 
 /// The table from which a person was deleted, and its primary key column, such as `users.id`.
@@ -258,8 +258,11 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
     }
 
     if let Some(delay) = delay_of(source, &job) {
+        let requested = requested_ids(table, &deleted);
+        // A retention policy's deletions are early, and never wait.
+        let may_wait = |one: &mut Deleted| !one.is_early && !requested.contains(&one.id);
         let mut ids = Vec::new();
-        for one in deleted.extract_if(.., |one| may_wait(one)) {
+        for one in deleted.extract_if(.., may_wait) {
             pending::write(table, &one.id, one.values, PendingKind::Waiting);
             ids.push(one.id);
         }
@@ -289,12 +292,13 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
         .iter()
         .map(|one| &one.values)
         .fold(FoundKeys::default(), FoundKeys::with);
-    let added = job.run(&person, known.clone()).without(&known);
 
+    // Store the people first, because `maintain()` also locks them before their log entries.
     for one in deleted {
         pending::write(source.key.table, &one.id, one.values, PendingKind::Deleted);
     }
-    pending::add(source.key.table, person.ids, added);
+    let added = job.run(&person, known.clone()).without(&known);
+    job.store_keys(person.ids, added);
 }
 
 /// Removes from `deleted` the people who were already waiting because of their mark, and stores
@@ -337,13 +341,14 @@ fn delay_of(source: &DeletedFrom, job: &Job) -> Option<i64> {
     (can_wait && !is_account).then_some(delay)
 }
 
-/// Returns false if a retention policy has deleted the person, or `erase_person` was called for
-/// them. A call that found no row in an earlier transaction was about a previous holder of the id.
-fn may_wait(deleted: &Deleted) -> bool {
-    let stored = pending::read(Some((deleted.source.key.table, &deleted.id)));
-    let is_requested = stored.iter().any(|erasure| {
+/// Returns the deleted people for whom `erase_person` was called, and whose erasure therefore does
+/// not wait. A call that found no row in an earlier transaction was about a previous holder of the id.
+fn requested_ids(people: Oid, deleted: &[Deleted]) -> HashSet<String> {
+    let ids = deleted.iter().map(|one| one.id.clone()).collect();
+    let mut stored = pending::of_people(people, ids);
+    stored.retain(|erasure| {
         let is_recent = erasure.erased_at.into_inner() == transaction::start();
         (erasure.row_stays || is_recent) && !erasure.is_deferred()
     });
-    !deleted.is_early && !is_requested
+    stored.into_iter().map(|erasure| erasure.id).collect()
 }

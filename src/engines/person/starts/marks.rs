@@ -71,28 +71,35 @@ pub fn is_fit(condition: &Expression) -> bool {
         && !condition.columns.is_empty()
 }
 
-/// Returns those of `ids` who are marked now, or all marked people for `None`.
-pub fn marked_ids(table: Oid, ids: Option<Vec<String>>) -> HashSet<String> {
-    let Some(People {
-        key,
-        deleted_if: Some(condition),
-    }) = store::read(table)
-    else {
+/// Returns those of `ids` who are marked now.
+pub fn marked_ids(table: Oid, ids: Vec<String>) -> HashSet<String> {
+    let Some((key, condition)) = key_and_condition(table) else {
         return HashSet::new();
     };
-    if let Some(ids) = ids {
-        return search::ids_where(&ColumnRef::new(table, &key), ids, &condition);
-    }
+    search::ids_where(&ColumnRef::new(table, &key), ids, &condition)
+}
 
-    let table = Table::existing(table);
+/// Returns the marked people whose erasure is neither waiting nor done.
+pub fn ids_without_erasure(table: &Table) -> HashSet<String> {
+    let Some((key, condition)) = key_and_condition(table.oid) else {
+        return HashSet::new();
+    };
+    let id = format!("concat(t.{})", quote_ident(&key));
+    let is_unknown = pending::is_unknown_sql(table, &id).unwrap_or("true".to_owned());
     let sql = format!(
-        "SELECT concat(t.{}) FROM {} t WHERE {condition}",
-        quote_ident(&key),
+        "SELECT {id} FROM {} t WHERE ({condition}) AND {is_unknown}",
         table.name
     );
-    as_owner(table.owner, || query::values(&sql, &[]))
-        .into_iter()
-        .collect()
+    let ids = as_owner(table.owner, || query::values::<String>(&sql, &[]));
+
+    // The query has returned all marked people if their owner cannot read the pending erasures.
+    let stored = HashSet::from_iter(pending::stored_ids(table.oid, ids.clone()));
+    &HashSet::from_iter(ids) - &stored
+}
+
+fn key_and_condition(table: Oid) -> Option<(String, String)> {
+    let people = store::read::<People>(table)?;
+    Some((people.key, people.deleted_if?))
 }
 
 /// Starts the wait of those among `ids` who are still marked at the commit.
@@ -102,8 +109,8 @@ pub fn start_waiting(people: Oid, ids: Vec<String>, erase_after: Option<i64>) {
     }
 
     // A call of `erase_person` in this transaction has erased the person already.
-    let mut marked = marked_ids(people, Some(ids));
-    for id in pending::erased_in_this_transaction(people) {
+    let mut marked = marked_ids(people, ids.clone());
+    for id in pending::erased_in_this_transaction(people, ids) {
         marked.remove(&id);
     }
     let ids: Vec<_> = marked.into_iter().collect();
@@ -128,7 +135,7 @@ pub fn cancel_for_restored(tables: &[Oid], ids: Vec<String>) {
     waiting::cancel(tables, ids.clone());
     let is_root = |table: &&Oid| lookup::ancestors(**table).is_empty();
     for people in tables.iter().filter(is_root) {
-        let marked = marked_ids(*people, Some(ids.clone()));
+        let marked = marked_ids(*people, ids.clone());
         let unmarked = ids.iter().filter(|id| !marked.contains(*id));
         waiting::cancel_last(&[*people], unmarked.cloned().collect(), WaitCause::Mark);
     }

@@ -1,13 +1,14 @@
 //! Decides when an erasure runs. `erasure` then does the work.
 //!
-//! The commit of a [`deletion`] starts one, and so does a [`request`] by `erase_person` or
-//! `maintain()`. [`marks`] implements the option `deleted_if`. [`delayed`] resumes the erasures that
-//! it, or the log option `erase_after`, has delayed, and [`preview`] tells an undo what they will
-//! erase. [`soft_deleted`] deletes expired accounts.
+//! The commit of a [`deletion`] starts one, and so do a [`request`] by `erase_person` and the
+//! [`queue`] of `maintain()`. [`marks`] implements the option `deleted_if`. [`delayed`] resumes the
+//! erasures that it, or the log option `erase_after`, has delayed, and [`preview`] tells an undo what
+//! they will erase. [`soft_deleted`] deletes expired accounts.
 
 pub mod delayed;
 pub mod deletion;
 pub mod marks;
 pub mod preview;
+pub mod queue;
 pub mod request;
 pub mod soft_deleted;

@@ -8,6 +8,8 @@ use crate::engines::audit::log_copies::waiting::WaitingPerson;
 use crate::engines::person::erasure::fingerprints::TransactionStamp;
 use crate::engines::person::erasure::pending;
 use crate::engines::person::map::defaults;
+use crate::engines::person::map::link::Link;
+use crate::pg::catalog::lookup;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
@@ -30,10 +32,25 @@ pub fn examined_entries_of(people: &[WaitingPerson], log: Oid) -> HashSet<String
     search(people, log, Wanted::Examined)
 }
 
+/// Checks whether the erasure of one of `people` can cover rows of one of `tables`. The people must
+/// be ordered by table.
+pub fn may_reach(people: &[WaitingPerson], tables: &[Oid]) -> bool {
+    let is_listed = |link: &Link| {
+        let mut with_ancestors = lookup::ancestors(link.table.oid);
+        with_ancestors.push(link.table.oid);
+        with_ancestors.iter().any(|table| tables.contains(table))
+    };
+    let mut by_table = people.chunk_by(|one, other| one.people == other.people);
+    by_table.any(|own| {
+        let links = with_search_settings(|| deletion::cached_links(Some(own[0].people)));
+        links.iter().any(is_listed)
+    })
+}
+
 /// Checks whether the transaction of an entry may be the one that marked or deleted the person.
 pub fn may_have_removed(origin: &EntryOrigin, person: &WaitingPerson) -> bool {
     let own = TransactionStamp::of(origin);
-    let stored = pending::read(Some((person.people, &person.id)));
+    let stored = pending::of_person(person.people, &person.id);
     let mut removals = stored.iter().flat_map(|erasure| &erasure.transactions);
     removals.any(|removal| removal.may_be_same(own))
 }
@@ -52,8 +69,8 @@ fn entries_of_table(people: &[WaitingPerson], log: Oid, wanted: Wanted) -> Vec<S
     };
     let links = deletion::cached_links(Some(table));
 
-    let stored = |person: &WaitingPerson| pending::read(Some((table, &person.id)));
-    let pending: Vec<_> = people.iter().flat_map(stored).collect();
+    let ids = people.iter().map(|person| person.id.clone()).collect();
+    let pending = pending::of_people(table, ids);
 
     let mut entries = Vec::new();
     for (until, erasures) in delayed::as_if_due(&key, &pending) {

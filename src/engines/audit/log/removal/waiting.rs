@@ -46,10 +46,11 @@ const TAKE_DUE: &str = "
 WITH due AS (
     DELETE FROM community_state.waiting_erasure WHERE (people, id, deleted_at) IN (
         SELECT people, id, deleted_at FROM community_state.waiting_erasure
-        WHERE people = $1::regclass AND due_at <= now() FOR UPDATE SKIP LOCKED)
+        WHERE people = $1::regclass AND id = ANY ($2) AND due_at <= now() FOR UPDATE SKIP LOCKED)
     RETURNING *
 ), resumed AS (
-    UPDATE community_state.erasure SET searched_at = '-infinity' WHERE people = $1::regclass AND id IN (SELECT id FROM due))
+    UPDATE community_state.erasure SET searched_at = '-infinity'
+    WHERE people = $1::regclass AND id = ANY (ARRAY(SELECT id FROM due)))
 SELECT id, deleted_at, <is_mark> FROM due ORDER BY deleted_at";
 
 const REMOVE: &str =
@@ -169,9 +170,10 @@ pub fn all() -> Vec<WaitingPerson> {
     state::as_owner_of(TABLE, read).unwrap_or_default()
 }
 
-/// Removes the waits whose deadline has passed, and returns them, oldest first.
-pub fn take_due(people: Oid) -> Vec<Wait> {
-    let take = || query::rows(&with_mark_column(TAKE_DUE), &[people.into()], Wait::read);
+/// Removes the waits of the people `ids` whose deadline has passed, and returns them, oldest first.
+pub fn take_due(people: Oid, ids: Vec<String>) -> Vec<Wait> {
+    let arguments = [people.into(), ids.into()];
+    let take = || query::rows(&with_mark_column(TAKE_DUE), &arguments, Wait::read);
     state::as_owner_of(TABLE, take).unwrap_or_default()
 }
 
