@@ -175,6 +175,13 @@ impl Histogram {
         sizes.sum::<f64>() / self.people() as f64
     }
 
+    /// Returns a function that turns a statistic of these values into 0 if it is only the
+    /// floating-point remainder of values that cancel out, such as 0.1 + 0.2 - 0.3.
+    pub fn noise_filter(&self) -> impl Fn(f64) -> f64 + use<> {
+        let noise = 1e-13 * self.mean_absolute();
+        move |value| if value.abs() < noise { 0.0 } else { value }
+    }
+
     /// Returns the values of the `count` people who are farthest from 0, the farthest first.
     pub fn largest(&self, count: usize) -> Vec<f64> {
         let mut bins = self.0.clone();

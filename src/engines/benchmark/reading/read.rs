@@ -275,11 +275,13 @@ impl PublishedBenchmark {
             } else {
                 median.or(average)
             };
+            let without_noise = histogram.noise_filter();
             let statistics = GroupStatistics {
                 label,
                 people,
                 sum: average? * people as f64,
-                values: [average, median, p25, p75, p90].map(|value| Some(round(value?, step))),
+                values: [average, median, p25, p75, p90]
+                    .map(|value| Some(round(without_noise(value?), step))),
                 released_at: sum.released_at,
                 ..GroupStatistics::default()
             };
