@@ -8,6 +8,7 @@
 use crate::engines::benchmark::arithmetic::statistics::Histogram;
 use crate::engines::benchmark::objects::anonymous;
 use crate::engines::benchmark::objects::name::{SOURCE, collect_rows};
+use crate::engines::benchmark::over_view::PersonView;
 use crate::engines::benchmark::reading::read::{LabelTexts, PublishedBenchmark};
 use crate::engines::benchmark::setup::views;
 use crate::pg::limited::{MemoryGrowth, require_free_memory};
@@ -160,9 +161,12 @@ pub fn with_outside(benchmark: &PublishedBenchmark, mut truths: Truths) -> Truth
     let from_outside = format!("FROM ({}) AS", views::rows_outside_range(name));
     let outside = inside.replacen(&name.sql("FROM <source> AS"), &from_outside, 1);
     let [key, latest_first] = ["<key>", "<latest_first>"].map(|word| name.sql(word));
+    // IS TRUE prevents a join, which could compute a view again for each person outside the range.
+    let is_view = PersonView::of(name).is_some();
+    let without_join = if is_view { "IS TRUE" } else { "" };
     let query = format!(
         "WITH outside AS MATERIALIZED ({outside} ORDER BY {key}, {latest_first}),
-         inside AS ({inside} WHERE EXISTS (TABLE outside) AND subject IN (SELECT subject FROM outside) ORDER BY {key}, {latest_first})
+         inside AS ({inside} WHERE EXISTS (TABLE outside) AND subject IN (SELECT subject FROM outside) {without_join} ORDER BY {key}, {latest_first})
          SELECT dimensions, value, is_outside FROM (
              SELECT *, first_value(is_outside) OVER (PARTITION BY {key} ORDER BY {latest_first}) AS ends_outside
              FROM (SELECT *, true AS is_outside FROM outside UNION ALL SELECT *, false FROM inside) AS candidate) AS ranked

@@ -78,6 +78,17 @@ UNION ALL SELECT dimensions, unnest(ARRAY[bucket, released]), unnest(ARRAY[1, -1
 const WITHOUT_REFUSALS: &str = "
 (SELECT * FROM <source> AS source WHERE NOT EXISTS (SELECT FROM <answers> AS answer WHERE person = subject AND NOT enabled))";
 
+/// [`WITHOUT_REFUSALS`] for a source that has the consent in its own row, as over a view. The
+/// planner may answer NOT EXISTS by computing the application's whole view for each person. This
+/// has no join, and PostgreSQL still passes a condition on `subject` into both branches, provided
+/// that their types are equal. coalesce() keeps the planner from expecting a single refusal.
+const WITHOUT_REFUSALS_IN_ROW: &str = "
+(SELECT * FROM (
+    SELECT *, bool_and(enabled) OVER (PARTITION BY subject) AS consents FROM (
+        SELECT subject, value, bucket, observed_at, dimensions, true AS enabled, false AS is_outside FROM <source> AS source
+        UNION ALL SELECT person::<source_id>, NULL, NULL, NULL, NULL, false, false FROM <answers> AS answer WHERE NOT coalesce(enabled, true)
+    ) AS answer) AS person WHERE consents)";
+
 /// Each placeholder with its SQL for a benchmark with series, and its SQL for one without.
 const SERIES_PLACEHOLDERS: [(&str, &str, &str); 5] = [
     // The primary key of `<name>_people`.
@@ -182,6 +193,7 @@ impl BenchmarkName {
     pub fn sql(&self, statement: &str) -> String {
         template::fill(statement, |word| match word {
             "view" => Some(self.view()),
+            "source_id" => Some(self.source_id()?.type_name()),
             "answers" => Some(
                 self.consent()?
                     .answers(&self.sql("(SELECT category FROM <benchmark>)")),
@@ -208,8 +220,7 @@ impl BenchmarkName {
             "cooldown" => COOLDOWN,
             "everybody" => EVERYBODY,
             "latest_first" => LATEST_FIRST,
-            "consenting" if self.allows_yes_and_no() => WITHOUT_REFUSALS,
-            "consenting" => "<source>",
+            "consenting" => self.consenting(),
             _ => choose(&SERIES_PLACEHOLDERS, &|| self.has_series())
                 .or_else(|| choose(&COLUMNS_SINCE_0_4, &|| self.layout() >= Layout::V0_4))?,
         })
@@ -219,10 +230,16 @@ impl BenchmarkName {
         ConsentRelation::of_source(self.oid(SOURCE)?)
     }
 
-    /// Checks whether a person who has a consenting row can also have one with a refusal.
-    fn allows_yes_and_no(&self) -> bool {
-        self.consent()
-            .is_some_and(|consent| !consent.is_keyed() && self.person_row(&consent).is_none())
+    /// Returns the SQL for the consenting people's rows. It tests for a refusal only if a person
+    /// who has a consenting row can also have one.
+    fn consenting(&self) -> &'static str {
+        let allows_both =
+            |consent: &ConsentRelation| !consent.is_keyed() && self.person_row(consent).is_none();
+        match self.consent().filter(allows_both) {
+            Some(consent) if consent.is_in_source_row => WITHOUT_REFUSALS_IN_ROW,
+            Some(_) => WITHOUT_REFUSALS,
+            None => "<source>",
+        }
     }
 
     /// Describes the one row that has all of a person's data, if the benchmark still has the form

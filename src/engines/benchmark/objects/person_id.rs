@@ -126,9 +126,13 @@ impl IdColumn {
         Some(IdColumn { id_type, base_type })
     }
 
+    pub fn type_name(self) -> String {
+        catalog::type_name(self.base_type, -1)
+    }
+
     /// Returns the array type to which a list must be cast, after removing the ids that do not fit.
     pub fn list_type(self) -> String {
-        format!("{}[]", catalog::type_name(self.base_type, -1))
+        self.type_name() + "[]"
     }
 
     /// Another table's `bigint` column can contain a number that is too large for this one.

@@ -40,10 +40,14 @@ impl PersonView {
         })
     }
 
-    /// Reads the whole view. Call it as the view's owner.
+    /// Reads the whole view. Call it as the view's owner. EXISTS would make the planner choose a
+    /// plan with a fast start, which can be quadratic if nobody is repeated.
     pub fn has_repeated_people(&self) -> bool {
         let search = self.repeated_people();
-        query::is_true(&format!("SELECT EXISTS ({search})"), &[])
+        query::is_true(
+            &format!("SELECT count(*) > 0 FROM ({search}) AS repeated"),
+            &[],
+        )
     }
 
     pub fn repeated_people_error(&self) -> ErrorReport {

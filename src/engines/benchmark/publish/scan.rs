@@ -31,7 +31,8 @@ const STORED: &str = "SELECT subject, value, dimensions FROM <people>";
 
 /// Makes the planner look up the consent once per person instead of once per source row. It would
 /// otherwise prefer the latter, because it charges `cpu_tuple_cost` for each row of a join, but
-/// hardly for a join with a unique key.
+/// hardly for a join with a unique key. A consent view is planned without this setting, which makes
+/// nested loops over its subqueries look cheap.
 const WITHOUT_ROW_COST: (&CStr, &str) = (c"cpu_tuple_cost", "0");
 
 /// Whether the source may have values outside the range. If it has none, the accuracy check after
@@ -76,6 +77,8 @@ pub struct SourceScan {
 pub fn with_any_value(name: &BenchmarkName, statement: &str) -> String {
     let from_all = format!("FROM ({}) AS", views::rows_of_any_value(name));
     name.sql(statement)
+        // This is the constant of `WITHOUT_REFUSALS_IN_ROW`, which lists the source's columns.
+        .replacen("false AS is_outside", "is_outside", 1)
         .replacen(&name.sql("FROM <source> AS"), &from_all, 1)
 }
 
@@ -84,7 +87,9 @@ impl SourceScan {
         let name = blocks.name;
         let query = anonymous::exclude(name, FROM_SOURCE);
         let inside = name.sql(&fill_placeholder(&query, "is_outside", "NULL"));
-        let run = |query| with_settings(&[WITHOUT_ROW_COST], || Self::of_query(blocks, query));
+        let has_view = name.consent().is_some_and(|consent| consent.is_view());
+        let settings: &[_] = if has_view { &[] } else { &[WITHOUT_ROW_COST] };
+        let run = |query| with_settings(settings, || Self::of_query(blocks, query));
         if !blocks.is_bounded() {
             return run(&inside);
         }

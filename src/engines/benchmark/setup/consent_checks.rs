@@ -15,14 +15,13 @@ use pgrx::pg_sys::{self, Oid, panic::ErrorReport};
 use std::collections::BTreeSet;
 
 const CONTRADICTORY: &str = "
-SELECT count(DISTINCT person) FROM <answers> AS refusal
-WHERE NOT enabled AND person IN (SELECT person FROM <answers> AS consent WHERE enabled)";
+SELECT count(person) FROM (SELECT person FROM <answers> AS answer GROUP BY 1 HAVING bool_or(enabled) <> bool_and(enabled)) AS mixed";
 
 /// Returns the benchmark's consent category and minimum group size k if nobody has a yes. The CASE
 /// avoids reading the consents if the benchmark already has people.
 const WITHOUT_CONSENT: &str = "
 SELECT category, <k> FROM <benchmark>
-WHERE CASE WHEN NOT EXISTS (TABLE <groups>) THEN NOT EXISTS (SELECT FROM <answers> AS consent WHERE enabled) END";
+WHERE CASE WHEN NOT EXISTS (TABLE <groups>) THEN (SELECT bool_or(enabled) IS NOT TRUE FROM <answers> AS consent) END";
 
 const IS_OF_MODULE: &str = "
 SELECT true FROM community_state.module_object WHERE origin = 'module' AND schema = $1 AND relation = $2 LIMIT 1";
