@@ -48,8 +48,16 @@ backend_state! {
 fn after_create(call: pg_sys::FunctionCallInfo) {
     let _snapshot = Snapshot::PerQuery.enter();
     let user = catalog::current_user();
-    let is_restore = DdlEvent::of(&call).is_some() && writer::is_restore(user);
-    if !is_restore || !Snapshot::Latest.run(|| query::is_true(HAS_DEFAULTS, &[])) {
+    let Some(event) = DdlEvent::of(&call).filter(|_| writer::is_restore(user)) else {
+        return;
+    };
+    if event.creates_view() {
+        as_owner(
+            user,
+            engines::benchmark::setup::views::secure_restored_source,
+        );
+    }
+    if !Snapshot::Latest.run(|| query::is_true(HAS_DEFAULTS, &[])) {
         return;
     }
 

@@ -5,7 +5,9 @@ GRANT SELECT (stage) ON founders.benchmark_stage_aggregates TO authenticated;
 SELECT test.equal(string_agg(hint, ', '), NULL, 'harmless grants') FROM warning;
 
 GRANT SELECT (value) ON founders.irs_by_group_source TO authenticated;
-SELECT test.equal(string_agg(hint, ', '), 'REVOKE SELECT (value) ON founders.irs_by_group_source FROM authenticated') FROM warning;
+SELECT test.equal(string_agg(hint, ', '), NULL, 'a view with security_invoker') FROM warning;
+GRANT SELECT (stage) ON founders.irs_by_group TO anon;
+SELECT test.equal(string_agg(hint, ', '), 'REVOKE SELECT (stage) ON founders.irs_by_group FROM anon') FROM warning;
 SELECT hint FROM warning \gexec
 SELECT test.equal(count(*), 0) FROM warning;
 

@@ -92,7 +92,9 @@ WITH app_role AS (
     FROM registrar, routine p JOIN pg_language l ON l.oid = p.prolang
     UNION ALL
     SELECT 9, relnamespace, 'view', relname::text, '', concat_ws(' ',
-           (SELECT array_to_string(c.reloptions, ' ') FROM pg_class c WHERE c.oid = relation.oid),
+           -- The benchmark engine sets the options of its source itself. A difference in them would
+           -- make an upgrade repeat the create call, and reset the arguments that the owner chose.
+           (SELECT array_to_string(c.reloptions, ' ') FROM pg_class c WHERE c.oid = relation.oid AND c.relname !~ '_source$'),
            CASE WHEN relowner <> registrar THEN 'owned by another' END,
            pg_get_viewdef(oid, true))
     FROM relation, registrar WHERE relkind IN ('v', 'm')

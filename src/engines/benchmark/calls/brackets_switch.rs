@@ -51,8 +51,6 @@ const DISCARD_UNREAD: &str = "
 DELETE FROM <people> WHERE true;
 DELETE FROM <memory> WHERE person <> <everybody>";
 
-const HAS_COOLDOWNS: &str = "SELECT EXISTS (SELECT FROM <memory> WHERE rests_until > now())";
-
 const DISCARD_REPORTS: &str = "
 DELETE FROM <queue> WHERE true;
 DELETE FROM <withdrawn> WHERE true;
@@ -98,7 +96,7 @@ fn switch_to_brackets(name: &BenchmarkName) {
     if name.layout() >= Layout::V0_4 {
         query::execute_ddl(&name.sql("UPDATE <benchmark> SET ambiguous_people = 0 WHERE one"));
     }
-    if query::is_true(&name.sql(HAS_COOLDOWNS), &[]) {
+    if cooldown::is_remembered(name) {
         errors::switched_on(&name.view()).report(PgLogLevel::NOTICE);
     }
 }

@@ -8,7 +8,7 @@ use crate::attachment::locks::SetupLocks;
 use crate::attachment::{check, side_tables, stored_rules, table::Table};
 use crate::engines::benchmark::accuracy::totals;
 use crate::engines::benchmark::brackets::unread;
-use crate::engines::benchmark::changes::report;
+use crate::engines::benchmark::changes::{cooldown, report};
 use crate::engines::benchmark::objects::consent;
 use crate::engines::benchmark::objects::layout::{Layout, MIGRATIONS};
 use crate::engines::benchmark::objects::name::{
@@ -20,7 +20,7 @@ use crate::engines::benchmark::objects::triggers::{self, CreatePurpose, Watched}
 use crate::engines::benchmark::setup::definition::BenchmarkDefinition;
 use crate::engines::benchmark::setup::measure::{check_grouping, check_range, refuse};
 use crate::engines::benchmark::setup::source::{FIXED, SourceColumns};
-use crate::engines::benchmark::setup::{checks, search_path, views};
+use crate::engines::benchmark::setup::{checks, search_path, transition, views};
 use crate::engines::benchmark::spec::Holds;
 use crate::error;
 use crate::pg::catalog::side_table;
@@ -31,7 +31,8 @@ use crate::pg::transaction::rewrite;
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
-pub fn create(definition: &BenchmarkDefinition) {
+/// Creates or changes the benchmark, and returns its watched tables.
+pub fn create(definition: &BenchmarkDefinition) -> Vec<Watched> {
     check(definition);
     let (schema, table) = BenchmarkName::parse(definition.name);
     let consent = definition.consent.unwrap_or_else(|| {
@@ -104,6 +105,7 @@ pub fn create(definition: &BenchmarkDefinition) {
             }
         });
 
+        let has_other_ids = exists && transition::has_other_ids(&name, &tables);
         let missed_changes = with_settings(|| {
             triggers::create(
                 definition.category,
@@ -116,11 +118,15 @@ pub fn create(definition: &BenchmarkDefinition) {
         with_settings(|| {
             views::create_published(&name, definition, &types[FIXED.len()..], &OPTIONS);
             definition.store(&name, id_type);
+            if has_other_ids {
+                forget_ids(&name);
+            }
         });
 
         // This runs outside `with_settings`, which pins the search path, because the names in the
         // user's source must be resolved under the caller's path.
-        let is_new = views::create_source(
+        let former_source = transition::source_query(&name);
+        views::create_source(
             definition,
             &name,
             (&catalog::qualified_name(&consent), &columns),
@@ -129,6 +135,11 @@ pub fn create(definition: &BenchmarkDefinition) {
         if let Some(source) = name.oid(SOURCE) {
             check::refuse_citus(&[source]);
             require_one_spelling(source, "subject");
+        }
+        let current_source = transition::source_query(&name);
+        let is_new = current_source != former_source;
+        if is_new && let Some((former, current)) = former_source.zip(current_source) {
+            transition::report_changed_values(&name, &former, &current);
         }
 
         with_settings(|| {
@@ -150,6 +161,9 @@ pub fn create(definition: &BenchmarkDefinition) {
             }
 
             if definition.purpose == CreatePurpose::Publish {
+                if is_new || missed_changes {
+                    transition::require_latest_people(&name);
+                }
                 checks::warn_at_creation(&name, tables.iter().map(|table| table.oid));
             }
         });
@@ -167,6 +181,17 @@ pub fn create(definition: &BenchmarkDefinition) {
         for own_table in name.tables() {
             side_table::bind(own_table, consent.oid());
         }
+    }
+    tables
+}
+
+/// Empties a benchmark whose people get other ids. If somebody was published in the last 30 days,
+/// nobody is for the next 30, because the benchmark cannot recognize that person.
+fn forget_ids(name: &BenchmarkName) {
+    cooldown::suppress_all_blocks(name);
+    if cooldown::is_remembered(name) {
+        cooldown::start_for_everybody(name);
+        error::benchmark::other_subject(&name.view()).report(PgLogLevel::NOTICE);
     }
 }
 

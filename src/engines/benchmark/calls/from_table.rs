@@ -13,6 +13,7 @@ use super::options::OPTIONS;
 use super::refresh::refresh;
 use crate::attachment::{check, options, table::Table};
 use crate::engines::benchmark::accuracy;
+use crate::engines::benchmark::changes::cooldown;
 use crate::engines::benchmark::objects::name::{
     BenchmarkName, CONSENT_IN_ROW, CONSENTS, CONSENTS_MARK, with_settings,
 };
@@ -22,7 +23,7 @@ use crate::engines::benchmark::over_view::{PersonView, failure};
 use crate::engines::benchmark::setup::definition::BenchmarkDefinition;
 use crate::engines::benchmark::setup::measure::{self, Grouping, Measure};
 use crate::engines::benchmark::setup::view_checks;
-use crate::engines::benchmark::setup::{source, views};
+use crate::engines::benchmark::setup::{source, transition, views};
 use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::{self, Column, columns, constraints, lookup, quote_ident};
 use crate::pg::owner_rights::as_owner;
@@ -268,7 +269,7 @@ impl TableBenchmark {
             let view = trial.view();
             let consent = self.create_consent_view(&trial);
             let definition = self.definition(&view, consent, CreatePurpose::DryRun);
-            create::create(&definition);
+            let tables = create::create(&definition);
             if let Some(existing) = name.oid("") {
                 for option in &OPTIONS {
                     let value = options::stored(existing, option.name);
@@ -280,11 +281,18 @@ impl TableBenchmark {
             if name.oid("benchmark").is_none() {
                 return states;
             }
-            if starts_cooldown(name, &trial, &definition) {
+            let keeps_blocks =
+                !definition.invalidates_blocks(name) && !transition::has_other_ids(name, &tables);
+            if cooldown::has_blocks(name) && (!keeps_blocks || lacks_published(name, &trial)) {
                 errors::would_start_cooldown(&name.view()).report(PgLogLevel::WARNING);
             }
-            if !definition.invalidates_blocks(name) && includes_withheld(name, &trial) {
+            if keeps_blocks && includes_withheld(name, &trial) {
                 errors::would_still_exclude(&name.view()).report(PgLogLevel::WARNING);
+            }
+            if (keeps_blocks || !cooldown::has_blocks(name))
+                && let [Some(former), Some(current)] = [name, &trial].map(transition::source_query)
+            {
+                transition::report_changed_values(name, &former, &current);
             }
             states
         })
@@ -383,18 +391,12 @@ pub fn resolve_in_row(argument: &str, sql: &str, table: &PgRelation) -> Option<E
     (!expression.may_read_other_rows()).then_some(expression)
 }
 
-/// Checks whether applying `definition` would suppress a block of the existing benchmark: because
-/// it invalidates all blocks, as other dimensions do, or because the trial lacks a published
-/// person.
-fn starts_cooldown(
-    name: &BenchmarkName,
-    trial: &BenchmarkName,
-    definition: &BenchmarkDefinition,
-) -> bool {
+/// Checks whether the trial lacks a person whom the existing benchmark publishes.
+fn lacks_published(name: &BenchmarkName, trial: &BenchmarkName) -> bool {
     let query = name.sql(
         "SELECT subject::text FROM <people> WHERE block IS NOT NULL EXCEPT SELECT subject::text FROM <withdrawn>",
-    ) + &trial.sql(" EXCEPT SELECT subject::text FROM <people> WHERE NOT $1 LIMIT 1");
-    !query::values::<String>(&query, &[definition.invalidates_blocks(name).into()]).is_empty()
+    ) + &trial.sql(" EXCEPT SELECT subject::text FROM <people> LIMIT 1");
+    !query::values::<String>(&query, &[]).is_empty()
 }
 
 /// Checks whether the trial publishes a person whom the existing benchmark could not put into a

@@ -9,6 +9,7 @@ use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::objects::triggers;
 use crate::engines::benchmark::over_view::plan::WatchPlan;
 use crate::engines::benchmark::over_view::{PersonView, failure};
+use crate::engines::benchmark::setup::{transition, view_checks};
 use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::transaction::rollback::{self, Forget};
@@ -35,6 +36,11 @@ pub fn find_problems(name: &BenchmarkName, target: &PersonView, check: &mut Prob
     consent::check_view(check, &target.view);
     let plan = match WatchPlan::without_index(target, check.without_index) {
         Ok(plan) => plan,
+        // `pg_restore --clean` drops the foreign keys before the triggers, and adds them last.
+        Err(refusal) if writer::is_restore(target.view.owner) => {
+            let message = refusal.message().to_owned();
+            return check.add_message(message, ProblemLevel::MissingOrDisabled);
+        }
         Err(refusal) => return check.refuse(*refusal),
     };
 
@@ -67,6 +73,10 @@ pub fn follow_replaced_view(name: &BenchmarkName, replaced: Oid) {
     // again. A missing option hides no withdrawal, so it only fails the commit.
     let is_safe = objection(name, &target).is_none();
     name.owner_switch().run(|| {
+        if is_safe && let Ok(plan) = WatchPlan::of(&target) {
+            transition::require_latest_people(name);
+            view_checks::warn_of_whole_reads(name, &plan);
+        }
         if !is_safe || !refresh(&name.view(), true) {
             query::execute(&name.sql(report::HIDE_EVERYBODY), &[]);
         }

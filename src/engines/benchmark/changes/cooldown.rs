@@ -40,6 +40,16 @@ pub fn suppress_all_blocks(name: &BenchmarkName) {
     }
 }
 
+pub fn has_blocks(name: &BenchmarkName) -> bool {
+    query::is_true(&name.sql("SELECT EXISTS (TABLE <blocks>)"), &[])
+}
+
+/// Checks for a cooldown in `<name>_memory`, which has them all after [`suppress_all_blocks`].
+pub fn is_remembered(name: &BenchmarkName) -> bool {
+    let any = "SELECT EXISTS (SELECT FROM <memory> WHERE rests_until > now())";
+    query::is_true(&name.sql(any), &[])
+}
+
 /// Prevents new blocks for 30 days, for a benchmark that no longer knows whom it has published.
 /// Call it after `<name>_people` was emptied.
 pub fn start_for_everybody(name: &BenchmarkName) {

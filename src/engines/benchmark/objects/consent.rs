@@ -89,7 +89,11 @@ pub fn check_view(check: &mut ProblemCollector, view: &Table) {
     for refusal in other_owners(view) {
         check.refuse(refusal);
     }
+    expect_closed(check, view);
+}
 
+/// Expects that neither `anon` nor `authenticated` can use the view with its owner's privileges.
+pub fn expect_closed(check: &mut ProblemCollector, view: &Table) {
     if check.wants_warnings
         && let Some((error, remedy)) = open_view(view)
     {

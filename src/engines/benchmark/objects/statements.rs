@@ -31,13 +31,13 @@ pub const SIZES: &str = "SELECT dimensions[<series>], sum(people)::bigint FROM <
 /// Deletes and returns what the triggers have reported. Later commits remain for the next refresh.
 ///
 /// A row has either a changed person or a block that a withdrawal hides. A row with neither means
-/// that anybody may have changed. Its last column is true if all statistics are hidden too, as they
-/// are after a TRUNCATE.
+/// that anybody may have changed. Its last column is true if any value may have been deleted, as by
+/// a TRUNCATE, and false if the row only hides the benchmark after an error.
 pub const TAKE_REPORTS: &str = "
 WITH queued AS (DELETE FROM <queue> WHERE true RETURNING subject),
      withdrawn AS (DELETE FROM <withdrawn> WHERE true RETURNING *), <hidden>
 SELECT subject, NULL::integer, false FROM queued
-UNION SELECT subject, NULL, subject IS NULL FROM withdrawn
+UNION SELECT subject, NULL, subject IS NULL AND kept = '{}' FROM withdrawn
 UNION ALL SELECT NULL, block, false FROM hidden";
 
 /// Copies the latest value of the people $1 from the source to `<people>`, and updates the numbers

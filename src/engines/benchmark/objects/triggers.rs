@@ -53,6 +53,32 @@ impl Watched {
             ..Watched::new(table, &ties[0].column, Holds::Value)
         }
     }
+
+    pub fn id_columns(&self) -> Vec<(pg_sys::Oid, String)> {
+        columns_with_id(self.oid, &self.subject, &self.ties)
+    }
+}
+
+/// Returns the columns of a watched table that contain the person's id, and not the key of a link.
+fn columns_with_id(table: pg_sys::Oid, subject: &str, ties: &[Tie]) -> Vec<(pg_sys::Oid, String)> {
+    if ties.is_empty() {
+        return vec![(table, subject.to_owned())];
+    }
+    let direct = ties.iter().filter(|tie| tie.link.is_none());
+    direct.map(|tie| (table, tie.column.clone())).collect()
+}
+
+/// Returns the tables and columns in which the benchmark's triggers find a person's id.
+pub fn id_columns(name: &BenchmarkName) -> Vec<(pg_sys::Oid, String)> {
+    let of_table = |table| {
+        let spec = argument_in(table, name)?;
+        Some(columns_with_id(table, &spec.subject, &spec.ties))
+    };
+    tables(name)
+        .into_iter()
+        .filter_map(of_table)
+        .flatten()
+        .collect()
 }
 
 /// Returns the name of an attachment's benchmark, and its parsed trigger argument.

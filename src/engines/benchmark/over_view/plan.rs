@@ -22,6 +22,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The uses of tables in a view that is safe to publish.
 pub struct WatchPlan {
     pub uses: Vec<TableUse>,
+    /// The tables that a subquery groups by a linked key, so that each commit reads them whole.
+    pub grouped_whole: BTreeSet<String>,
 }
 
 /// One occurrence of a table in the view. A self-join has two.
@@ -77,19 +79,23 @@ impl WatchPlan {
             return Err(errors::opaque_view(&view, &Snapshot::Latest.run(find).concat()).into());
         }
 
+        let table_of = |column| {
+            let table = query
+                .origin(column)
+                .and_then(|(oid, _)| RelationName::of(oid));
+            table.map_or(view.clone(), |name| name.to_string())
+        };
         let mut tables = Vec::new();
+        let mut grouped_whole = BTreeSet::new();
         for (id, relation) in query.relations.iter().enumerate() {
             let effect = effects.of_relation(id);
             if effect == Effect::Nothing {
                 continue;
             }
             if let Some(column) = ties.mixed_column(id) {
-                let table = query
-                    .origin(column)
-                    .and_then(|(oid, _)| RelationName::of(oid));
-                let table = table.map_or(view.clone(), |name| name.to_string());
-                return Err(errors::view_mixes_people(&view, &table).into());
+                return Err(errors::view_mixes_people(&view, &table_of(column)).into());
             }
+            grouped_whole.extend(ties.grouped_link(id).map(table_of));
             if let Relation::Table(oid) = relation {
                 tables.extend(Table::of(*oid).map(|table| (table, effect, ties.of_relation(id))));
             }
@@ -117,7 +123,10 @@ impl WatchPlan {
                 can_withdraw: effect.can_withdraw(),
             });
         }
-        Ok(WatchPlan { uses })
+        Ok(WatchPlan {
+            uses,
+            grouped_whole,
+        })
     }
 
     /// Returns the ties of the triggers, by the OID of their table.

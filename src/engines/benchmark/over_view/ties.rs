@@ -304,6 +304,23 @@ impl<'a> Ties<'a> {
         let mut inputs = (tied.iter()).filter_map(|(number, _)| copied_input(select, *number));
         inputs.find(|input| !self.columns.contains_key(input))
     }
+
+    /// Returns the tied output of a subquery that groups its rows, and that is joined only through
+    /// a link, as in `(SELECT order_id, sum(price) FROM items GROUP BY 1)`. PostgreSQL can pass the
+    /// person's id into such a subquery, but not the keys of the person's orders.
+    pub fn grouped_link(&self, relation: RelationId) -> Option<RelationColumn> {
+        let is_grouped = match &self.query.relations[relation] {
+            Relation::Select(select) => {
+                select.unique_outputs.is_some() || !select.partitions.is_empty()
+            }
+            Relation::SetOperation { compares_rows, .. } => *compares_rows,
+            Relation::Table(_) | Relation::Computed(_) => false,
+        };
+        let tied = self.of_relation(relation);
+        let has_person = tied.iter().any(|(_, value)| *value == TiedValue::PersonId);
+        let number = tied.first()?.0;
+        (is_grouped && !has_person).then_some(RelationColumn { relation, number })
+    }
 }
 
 fn first_output(query: RelationId) -> RelationColumn {

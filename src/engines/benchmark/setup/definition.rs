@@ -110,11 +110,13 @@ impl BenchmarkDefinition<'_> {
         // the snapshot, whose blocks this transaction would miss.
         query::execute_ddl(&name.sql("SELECT FROM <benchmark> FOR UPDATE"));
         if self.invalidates_blocks(name) {
+            if cooldown::has_blocks(name) {
+                let name = name.view();
+                notice!(
+                    "benchmark {name} has a new definition: its published people are excluded for a 30-day cooldown"
+                );
+            }
             cooldown::suppress_all_blocks(name);
-            let name = name.view();
-            notice!(
-                "benchmark {name} has a new definition: its published people are excluded for a 30-day cooldown"
-            );
         }
         if self.has_series != name.has_series() {
             series::switch(name);

@@ -2,7 +2,7 @@
 //!
 //! [`source`], [`measure`] and [`search_path`] refuse unusable arguments. [`views`] creates the
 //! views, [`series`] adapts the tables to a source with series, and [`definition`] stores the
-//! arguments.
+//! arguments. [`transition`] compares a changed definition with the former one.
 //!
 //! Later, [`checks`], [`consent_checks`], [`view_checks`] and [`overlap`] report doubtful set-ups to
 //! `status()`. A refresh asks [`unwatched`] whether it can rely on the triggers.
@@ -15,6 +15,7 @@ pub mod overlap;
 pub mod search_path;
 pub mod series;
 pub mod source;
+pub mod transition;
 pub mod unwatched;
 pub mod view_checks;
 pub mod views;

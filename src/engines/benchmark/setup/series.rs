@@ -27,7 +27,7 @@ ALTER TABLE <withdrawn> DROP present";
 pub fn switch(name: &BenchmarkName) {
     // `<name>_memory` identifies recently published people by a hash that includes the series, if
     // there is one. After the switch these hashes match nobody, so exclude everybody for 30 days.
-    if !name.rows("TABLE <memory> LIMIT 1", &[], |_| ()).is_empty() {
+    if cooldown::is_remembered(name) {
         cooldown::start_for_everybody(name);
     }
 

@@ -25,8 +25,10 @@ SELECT bool_and(EXISTS (
     WHERE i.indrelid = c.oid AND i.indisvalid AND a.attname::text = $2)) IS NOT FALSE
 FROM pg_class c WHERE c.relkind = 'r' AND c.oid = ANY ($1 || ARRAY(SELECT relid::oid FROM pg_partition_tree($1)))";
 
-/// Sends the notice about the tables without triggers, and a warning for each missing index.
+/// Sends the notice about the tables without triggers, and a warning for each table that writes
+/// would read whole.
 pub fn report_at_creation(name: &BenchmarkName, plan: &WatchPlan) {
+    warn_of_whole_reads(name, plan);
     let triggers = plan.triggers();
     let ties_in = |table: Oid| triggers.get(&table.to_u32()).cloned().unwrap_or_default();
     if let Some(tables) = plan.daily_tables(ties_in) {
@@ -45,6 +47,12 @@ pub fn report_at_creation(name: &BenchmarkName, plan: &WatchPlan) {
     }
 }
 
+pub fn warn_of_whole_reads(name: &BenchmarkName, plan: &WatchPlan) {
+    for table in &plan.grouped_whole {
+        errors::grouped_whole(&name.view(), table).report(PgLogLevel::WARNING);
+    }
+}
+
 fn create_index(table: &Table, tie: &Tie) -> String {
     let column = quote_ident(&tie.column);
     format!("CREATE INDEX ON {} ({column})", table.name)
@@ -52,8 +60,8 @@ fn create_index(table: &Table, tie: &Tie) -> String {
 
 /// Adds the tables that are read only daily to the findings of `benchmark_age`.
 pub fn with_daily_tables(mut ages: Vec<Finding>) -> Vec<Finding> {
-    let names = benchmarks_over_views().into_iter();
-    let names: BTreeMap<_, _> = names.map(|name| (name.view(), name)).collect();
+    let tables = triggers::tied_tables().into_iter();
+    let names: BTreeMap<_, _> = tables.map(|(name, ..)| (name.view(), name)).collect();
     for age in &mut ages {
         if let Some(name) = names.get(&age.object)
             && let Some(Ok(plan)) = PersonView::of(name).as_ref().map(WatchPlan::of)
@@ -65,14 +73,17 @@ pub fn with_daily_tables(mut ages: Vec<Finding>) -> Vec<Finding> {
     ages
 }
 
-/// Finds the benchmarks that an error in their view has hidden. The error's message is omitted,
+/// Finds the benchmarks that an error in their source has hidden. The error's message is omitted,
 /// because it can quote a person's value.
 pub fn failures() -> Vec<Finding> {
-    guard::each(own(benchmarks_over_views()), |name| {
-        if !failure::is_hidden(&name) {
+    guard::each(own(triggers::benchmarks()), |name| {
+        if name.oid("withdrawn").is_none() || !failure::is_hidden(&name) {
             return None;
         }
-        let detail = "publishes nothing until a refresh succeeds, because its view raised an error";
+        let source = PersonView::of(&name).map_or("source", |_| "view");
+        let detail = format!(
+            "publishes nothing until a refresh succeeds, because its {source} raised an error"
+        );
         let view = quote_literal(&name.view());
         let fixes = [
             Fix::repair(
@@ -80,13 +91,13 @@ pub fn failures() -> Vec<Finding> {
                 format!("SELECT community_core.refresh_benchmark({view})"),
             ),
             Fix::advice(
-                "If that warns of an error, first correct the row or the view that causes it.",
+                "If that reports an error, first correct the row or the view that causes it.",
             ),
         ];
         let finding = Finding::new(Severity::Error, name.view(), detail);
         Some(
             finding
-                .with_heading("The view of a benchmark fails.")
+                .with_heading("The source of a benchmark fails.")
                 .with_fixes(fixes),
         )
     })
@@ -108,9 +119,4 @@ pub fn missing_indexes() -> Vec<Finding> {
         };
         ties.iter().map(finding).collect::<Vec<_>>()
     })
-}
-
-fn benchmarks_over_views() -> Vec<BenchmarkName> {
-    let tables = triggers::tied_tables().into_iter();
-    tables.map(|(name, ..)| name).collect()
 }

@@ -1,0 +1,19 @@
+-- release: 0.12.0
+-- The sources of two benchmarks are as 0.12.0 created them, and members may read one. The owner has raised k of the module's benchmark.
+CREATE TABLE staff AS SELECT n AS id, 100 + 3 * n AS pay, true AS shares FROM generate_series(1, 20) AS n;
+ALTER TABLE staff ADD PRIMARY KEY (id), ENABLE ROW LEVEL SECURITY;
+CREATE VIEW wages WITH (security_invoker) AS TABLE staff;
+SELECT community_core.benchmark_table('public.of_view', 'wages', 'id', 'pay', 'shares');
+SELECT pg_get_viewdef('of_view_source') AS current \gset
+SELECT 'CREATE OR REPLACE VIEW of_view_source AS ' || regexp_replace(:'current', 'COALESCE\(([a-z_.]+), false\)', '\1') \gexec
+SELECT test.holds(pg_get_viewdef('of_view_source') <> :'current');
+ALTER VIEW founders.irs_by_group_source RESET (security_invoker);
+UPDATE founders.irs_by_group_benchmark SET k = 10;
+GRANT SELECT ON staff, wages, of_view_source, of_view_consents TO authenticated;
+
+ALTER EXTENSION community_core UPDATE;
+SELECT test.equal(array_agg(reloptions[1]), '{security_invoker=true,security_invoker=true}') FROM pg_class WHERE relname IN ('of_view_source', 'irs_by_group_source');
+SELECT test.equal(pg_get_viewdef('of_view_source'), :'current'), test.equal(k, 10, 'k') FROM founders.irs_by_group_benchmark;
+SELECT test.equal(contributors, 20, 'published people') FROM of_view;
+SET ROLE authenticated;
+SELECT test.equal(count(*), 0, 'values that a member reads') FROM of_view_source;

@@ -1,0 +1,110 @@
+//! Keeps a benchmark's promises while its definition changes, by a create call or by CREATE OR
+//! REPLACE VIEW: a withdrawal still counts, and the owner learns what happens to published values.
+//!
+//! A *block* is a fixed set of at least k people who are published and suppressed together. The
+//! members of a suppressed block are excluded for a *cooldown* of 30 days.
+
+use super::views;
+use crate::attachment::stored_rules;
+use crate::engines::benchmark::brackets::{self, edges::Edges};
+use crate::engines::benchmark::changes::cooldown;
+use crate::engines::benchmark::objects::name::{BenchmarkName, SOURCE};
+use crate::engines::benchmark::objects::triggers::{self, Watched};
+use crate::engines::benchmark::over_view::failure;
+use crate::error;
+use crate::pg::catalog::constraints;
+use crate::pg::catalog::lookup::RelationName;
+use crate::pg::query::{self, Snapshot, snapshot};
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use pgrx::PgLogLevel;
+use pgrx::pg_sys::Oid;
+use std::collections::BTreeSet;
+
+/// Reduces the people who may be published, and their groups, to one number. It omits the values,
+/// because a changed value may stay published anyway.
+const CHECKSUM: &str = "
+SELECT sum(hashtextextended(ROW(subject, dimensions)::text COLLATE \"C\", 0))::text FROM <consenting> AS source";
+
+/// Checks whether the triggers on `tables` would identify people by other ids than the benchmark's
+/// present triggers, as after a move from `members.id` to `profiles.id`. The stored cooldowns would
+/// then match nobody.
+///
+/// The triggers are compared because they follow renames, and outlast a dropped `<name>_source`.
+pub fn has_other_ids(name: &BenchmarkName, tables: &[Watched]) -> bool {
+    let mut former = id_columns(triggers::id_columns(name));
+    // A copy that has taken the name of a renamed table has the same ids.
+    for rule in stored_rules::all() {
+        for (_, column) in (former.clone().iter()).filter(|(table, _)| *table == rule.key.table) {
+            former.extend((rule.other_names.iter()).map(|table| (table.clone(), column.clone())));
+        }
+    }
+    let current = id_columns(tables.iter().flat_map(Watched::id_columns).collect());
+    !former.is_empty() && former.is_disjoint(&current)
+}
+
+/// Returns the names of the tables and columns, and of those that their foreign keys reference. A
+/// key within one table, such as `partner_id`, contains the id of another person.
+fn id_columns(mut columns: Vec<(Oid, String)>) -> BTreeSet<(String, String)> {
+    for (table, column) in columns.clone() {
+        for key in constraints::foreign_keys(table) {
+            for (own, referenced) in key.column_names().into_iter().zip(key.referenced_names()) {
+                if own == column && key.referenced != table {
+                    columns.push((key.referenced, referenced));
+                }
+            }
+        }
+    }
+    let named = |(table, column)| Some((RelationName::of(table)?.to_string(), column));
+    columns.into_iter().filter_map(named).collect()
+}
+
+/// Under REPEATABLE READ, raises 40001 if people have joined, left or changed group since the
+/// snapshot. No trigger of the new definition has seen those writes, and a refresh in this
+/// transaction would not see them either. The caller must have locked out further writers.
+pub fn require_latest_people(name: &BenchmarkName) {
+    if !snapshot::is_repeatable_read() {
+        return;
+    }
+    let read = || failure::attempt_to_read(|| query::value::<String>(&name.sql(CHECKSUM), &[]));
+    // `New` makes the transaction's last write visible.
+    if Snapshot::New.run(|| read() != Snapshot::Latest.run(read)) {
+        error::raise(error::benchmark::newer_people(&name.view()));
+    }
+}
+
+pub fn source_query(name: &BenchmarkName) -> Option<String> {
+    let query = views::view_text(name.oid(SOURCE)?)?;
+    Some(query.trim_end_matches(';').to_owned())
+}
+
+/// Compares two queries of `<name>_source`, and tells the owner if somebody's value differs. Blocks
+/// keep the former values until k of their members have changed. Brackets follow at once, so a
+/// reader can see who crosses an edge.
+pub fn report_changed_values(name: &BenchmarkName, former: &str, current: &str) {
+    let edges = brackets::option::value(name).and_then(|edges| Edges::parse(&edges, false));
+    let (compared, report, level) = match edges {
+        Some(edges) => (
+            format!("width_bucket(value::numeric, {})", edges.inner),
+            error::brackets::shifted(&name.view()),
+            PgLogLevel::WARNING,
+        ),
+        None if cooldown::has_blocks(name) => (
+            "value".to_owned(),
+            error::benchmark::former_values(&name.view()),
+            PgLogLevel::NOTICE,
+        ),
+        None => return,
+    };
+
+    let key = name.sql("subject::text COLLATE \"C\", dimensions[<series>] COLLATE \"C\"");
+    let differs = format!(
+        "SELECT count(*) > 0 FROM (
+             SELECT FROM (SELECT {key}, {compared}, NULL FROM ({former}) AS source
+                          UNION ALL SELECT {key}, NULL, {compared} FROM ({current}) AS source) AS version (person, series, old, new)
+             GROUP BY person, series HAVING max(old) <> max(new)) AS changed"
+    );
+    // The call may be replacing a query that fails. Its values are then assumed to differ.
+    if attempt_unless_locked(|| query::is_true(&differs, &[])) != Ok(false) {
+        report.report(level);
+    }
+}
