@@ -23,6 +23,7 @@ use crate::attachment::guard;
 use crate::error;
 use crate::pg::catalog::{self, lookup};
 use flaws::Flaw;
+use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::{JsonB, PgLogLevel};
 use std::collections::BTreeSet;
 use totals::ErrorCause;
@@ -71,8 +72,11 @@ impl Accuracy {
 /// `refresh_benchmark()` or `benchmark_table()`. The messages use the name `shown`, which differs
 /// from `name` for a dry run's temporary benchmark.
 pub fn warn(name: &BenchmarkName, shown: &BenchmarkName) {
-    // The causes and flaws are those of blocks. Brackets are checked when the option is set.
+    // The causes and flaws are those of blocks.
     if brackets::option::value(name).is_some() {
+        if let Some(Ok(1..)) = cut_off_groups(name) {
+            error::brackets::cut_off(&shown.view()).report(PgLogLevel::WARNING);
+        }
         return;
     }
     let Accuracy { causes, flaws, .. } = Accuracy::of(name, TruthSource::LastRefresh);
@@ -97,25 +101,33 @@ pub fn findings() -> Vec<Finding> {
 }
 
 /// Reads the source of a benchmark with the option `brackets`, as each of its readers does.
-fn finding_of_brackets(benchmark: PublishedBenchmark) -> Option<Finding> {
-    let view = benchmark.name.view();
-    let Some(failure) = benchmark.brackets()?.failure() else {
-        let detail = "publishes brackets, which it computes at each read";
-        return Some(Finding::new(Severity::Ok, view, detail).with_value(0));
+fn cut_off_groups(name: &BenchmarkName) -> Option<Result<i64, ErrorReport>> {
+    let count = |benchmark: PublishedBenchmark| Some(benchmark.brackets()?.cut_off_groups());
+    PublishedBenchmark::open(name, |benchmark| vec![count(benchmark)]).pop()?
+}
+
+fn finding_of_brackets(name: &BenchmarkName) -> Option<Finding> {
+    let view = name.view();
+    let (severity, groups, report) = match cut_off_groups(name)? {
+        Ok(0) => {
+            let detail = "publishes brackets, which it computes at each read";
+            return Some(Finding::new(Severity::Ok, view, detail).with_value(0));
+        }
+        Ok(groups) => (Severity::Warn, groups, error::brackets::cut_off(&view)),
+        Err(failure) => (Severity::Error, 1, failure),
     };
-    let finding = Finding::new(Severity::Error, view, failure.message())
+    let finding = Finding::new(severity, view, report.message())
         .with_heading("The statistics of a benchmark are misleading or missing.");
     Some(
         finding
-            .with_value(1)
-            .with_fixes(failure.hint().map(Fix::advice)),
+            .with_value(groups)
+            .with_fixes(report.hint().map(Fix::advice)),
     )
 }
 
 fn finding(name: &BenchmarkName) -> Option<Finding> {
     if brackets::option::value(name).is_some() {
-        return PublishedBenchmark::open(name, |benchmark| vec![finding_of_brackets(benchmark)])
-            .pop()?;
+        return finding_of_brackets(name);
     }
 
     let (view, _, category, _, refreshed_at) = read::listed(name)?;
@@ -232,14 +244,15 @@ fn compare(benchmark: &PublishedBenchmark, basis: TruthSource) -> Accuracy {
                 && tolerance::relative_error(average, &truth, rules) > max_error
         };
 
+        let without_noise = latest.noise_filter();
         groups.push(GroupAccuracy {
             dimensions: benchmark.object(&label),
             people,
             covered: percent_covered as f64 / 100.0,
             published_average: average,
-            true_average: latest.average(),
+            true_average: without_noise(latest.average()),
             published_median: median,
-            true_median: latest.mean((people - 1) / 2..people / 2 + 1),
+            true_median: without_noise(latest.mean((people - 1) / 2..people / 2 + 1)),
             is_far: average.is_some_and(is_far),
             depth,
         });

@@ -4,7 +4,7 @@
 //! message of the source reaches the reader, and a failing source publishes nothing.
 
 use super::edges::Edges;
-use super::statistics_query::{IS_FAR, STATISTICS, StatisticsQuery};
+use super::statistics_query::{CUT_OFF_GROUPS, IS_FAR, STATISTICS, StatisticsQuery};
 use crate::engines::benchmark::objects::anonymous;
 use crate::engines::benchmark::objects::name::{BenchmarkName, SOURCE};
 use crate::engines::benchmark::objects::person_id::IdType;
@@ -118,12 +118,15 @@ impl<'a> SourceBrackets<'a> {
         let query = self.query.as_ref();
         let mut is_inaccurate = query.is_some_and(|query| query.edges.has_wide_bracket);
         self.for_each(IS_FAR, |row| is_inaccurate |= row.value::<bool>(1));
-        is_inaccurate
+        is_inaccurate || self.cut_off_groups().is_ok_and(|groups| groups > 0)
     }
 
-    /// Returns the reason why the benchmark publishes nothing, if its source cannot be read.
-    pub fn failure(&self) -> Option<ErrorReport> {
-        self.try_for_each(STATISTICS, |_| ()).err()
+    /// Counts the groups whose values lie far beyond the edges. If the source cannot be read,
+    /// returns the reason why the benchmark publishes nothing.
+    pub fn cut_off_groups(&self) -> Result<i64, ErrorReport> {
+        let mut groups = 0;
+        self.try_for_each(CUT_OFF_GROUPS, |row| groups = row.value(1))?;
+        Ok(groups)
     }
 
     /// Runs a query in which `<people>` stands for [`PEOPLE`]. A failure becomes a warning. The

@@ -13,6 +13,15 @@ pub const IS_FAR: &str = "
 SELECT count(*) >= 20 AND abs(avg(((<bounds>)[bracket] + (<bounds>)[bracket + 1]) / 2 - exact)) > 0.1 * avg(abs(exact))
 FROM (<people>) AS person WHERE state IN ('included', 'beyond the edges')";
 
+/// Counts the published groups in which the amounts beyond the edges exceed a tenth of the sum. A
+/// salary of 380 under a top edge of 100 contributes 280.
+pub const CUT_OFF_GROUPS: &str = "
+SELECT count(*) FROM (
+    SELECT count(*) AS people, sum(abs(exact)) AS total,
+           sum(greatest(exact - (<bounds>)[cardinality(<bounds>)], (<bounds>)[1] - exact, 0)) AS beyond
+    FROM (<people>) AS person WHERE state IN ('included', 'beyond the edges') GROUP BY () <cube>) AS sums
+WHERE people >= <k> AND beyond > 0.1 * total";
+
 pub struct StatisticsQuery {
     /// A query for each person's `exact` value, `bracket` and `state`. It calls the dimensions `d0`
     /// to `d4`, so that their names cannot collide with those of our own columns.

@@ -8,7 +8,7 @@ use crate::attachment::table::{Table, TableColumn};
 use crate::attachment::{check, locks::SetupLocks, side_tables};
 use crate::engines::benchmark::brackets::edges::Edges;
 use crate::engines::benchmark::brackets::statistics_query::{
-    IS_FAR, STATISTICS, StatisticsQuery, per_dimension,
+    CUT_OFF_GROUPS, IS_FAR, STATISTICS, StatisticsQuery, per_dimension,
 };
 use crate::engines::benchmark::brackets::{existing, rules};
 use crate::engines::benchmark::objects::name::BenchmarkName;
@@ -46,8 +46,9 @@ pub fn create(request: TableRequest, edges: Array<AnyNumeric>) -> Vec<(String, i
         let states = query::rows(&view.query.sql(STATES), &[], |row| {
             (row.value(1), row.value(2))
         });
-        let is_inaccurate =
-            view.query.edges.has_wide_bracket || query::is_true(&view.query.sql(IS_FAR), &[]);
+        let is_inaccurate = view.query.edges.has_wide_bracket
+            || query::is_true(&view.query.sql(IS_FAR), &[])
+            || query::value::<i64>(&view.query.sql(CUT_OFF_GROUPS), &[]) > Some(0);
         view.store(&name);
         rules::store(&Table::existing(name.required("")), &view.table);
 
