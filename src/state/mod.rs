@@ -12,7 +12,7 @@
 //!
 //! `as_state_owner` switches to the role that owns the schema by these rules, or is about to.
 
-mod compat;
+pub mod compat;
 pub mod module_run;
 pub mod module_tables;
 pub mod restore;

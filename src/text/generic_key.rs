@@ -1,20 +1,23 @@
-//! Recognizes the two columns of Django's generic foreign key by their names. `object_id` has a
-//! row's id, and `content_type_id` references the *content type*, which names that row's model.
+//! Pairs the two columns of a polymorphic key by their names, for the undo and the export.
+//!
+//! `owner_id` has a row's id, and `owner_type` the name of that row's model. In Django's generic
+//! foreign key, `object_id` has the id, and `content_type_id` references the *content type*, which
+//! names the model.
 
 use super::secret::words;
 
 pub const CONTENT_TYPES: &str = "django_content_type";
 
-/// Returns the words before `id` or `pk`, if the column's name has such an ending.
+/// Returns the words before `id`, `uuid` or `pk`, if the column's name has such an ending.
 pub fn stem(column: &str) -> Option<Vec<String>> {
     let mut stem = words(column);
-    stem.pop_if(|last| last == "id" || last == "pk")?;
+    stem.pop_if(|last| ["id", "uuid", "pk"].contains(&last.as_str()))?;
     (!stem.is_empty()).then_some(stem)
 }
 
 /// Returns the words of a [`stem`] that both columns of a generic key share: `target` for
 /// `target_object_id` and `target_content_type_id`, and none for `object_id` and `content_type_id`.
-pub fn role(stem: &[String]) -> &[String] {
+fn role(stem: &[String]) -> &[String] {
     let generic = ["object", "obj", "content", "type", "ct"];
     let last = stem
         .iter()
@@ -22,14 +25,33 @@ pub fn role(stem: &[String]) -> &[String] {
     &stem[..last.map_or(0, |index| index + 1)]
 }
 
-/// Checks whether a [`stem`] is that of `content_type_id` or `target_content_type_id`.
+/// Checks whether a [`stem`] is that of `content_type_id`, `target_content_type_id` or
+/// `target_ct_id`.
 pub fn names_content_type(stem: &[String]) -> bool {
-    stem.ends_with(&["content", "type"].map(String::from))
+    stem.ends_with(&["content", "type"].map(String::from)) || stem.ends_with(&["ct".to_owned()])
 }
 
-/// Checks whether `other` is named like the content type of the generic key `column`.
+/// Checks whether `other` is named like the content type of the generic key `column`, as
+/// `target_ct_id` and `target_type_id` are for `target_id`.
 pub fn is_content_type_of(other: &str, column: &str) -> bool {
-    stem(other).zip(stem(column)).is_some_and(|(other, own)| {
-        names_content_type(&other) && !names_content_type(&own) && role(&other) == role(&own)
-    })
+    let is_type = |stem: &[String]| {
+        stem.last()
+            .is_some_and(|last| last == "type" || last == "ct")
+    };
+    stem(other)
+        .zip(stem(column))
+        .is_some_and(|(other, own)| is_type(&other) && !is_type(&own) && role(&other) == role(&own))
+}
+
+/// Checks whether `other` says to which table the column refers, as `owner_type` does for
+/// `owner_id` and `owner`.
+pub fn is_type_of(other: &str, column: &str) -> bool {
+    let mut stem = words(other);
+    let own = words(column);
+    stem.pop_if(|last| last == "type").is_some()
+        && !stem.is_empty()
+        && other != column
+        && own
+            .strip_prefix(&stem[..])
+            .is_some_and(|rest| rest.len() <= 1)
 }

@@ -3,18 +3,92 @@
 
 use super::map;
 use super::map::case::{ErasureScope, LinkCase};
-use super::map::defaults;
+use super::map::defaults::{self, Declared};
+use super::map::foreign_keys::ForeignKeys;
 use super::map::link::{Link, Withheld};
+use super::map::personal_columns::{ValueColumn, has_staying_rows};
+use super::questions::wording::call_for_people;
 use super::spec::Holds;
+use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::AuditedTable;
 use crate::engines::person::erasure::job;
 use crate::error::person as errors;
 use crate::pg::catalog::constraints::KeyAction;
+use crate::pg::owner_rights::as_state_owner;
+use crate::state::{self, module_tables};
 use pgrx::PgLogLevel;
+
+/// Warns about the links through which release 0.12.0 erased or exported more, by a guess.
+pub fn warn_of_dropped_guesses() {
+    let had_personal_columns = as_state_owner(state::compat::finish_upgrade_from_0_12_0);
+    let declared = defaults::declared();
+    if declared.len() < 2 && !had_personal_columns {
+        return;
+    }
+
+    let keys = ForeignKeys::read();
+    let audited = AuditedTable::tables();
+    for link in map::links() {
+        if link.entry.holds == Holds::Person && link.action.is_none() && !link.is_default() {
+            warn_of_lost_people(&link, &declared, &keys);
+        }
+        if had_personal_columns
+            && audited.contains(&link.table.oid)
+            && has_staying_rows(&link)
+            && !module_tables::contains(&link.table.name)
+        {
+            warn_of_fewer_personal_columns(&link);
+        }
+    }
+}
+
+fn warn_of_lost_people(link: &Link, declared: &[Declared], keys: &ForeignKeys) {
+    if link.is_key_of_people() || link.entry.stays && !link.entry.exported {
+        return;
+    }
+    let mut lost = defaults::people_before_0_13_0(link, declared, keys);
+    lost.retain(|people| !link.people.contains(people));
+    for people in lost.into_iter().filter_map(Table::of) {
+        errors::people_no_longer_guessed(
+            &link.table.name.to_string(),
+            &link.column.name,
+            &people.name.to_string(),
+            &call_for_people(link, &people),
+        )
+        .report(PgLogLevel::WARNING);
+    }
+}
+
+/// In release 0.12.0, each text that a removal overwrote was personal, and a declared personal
+/// column counted for the keys of other parties too.
+fn warn_of_fewer_personal_columns(link: &Link) {
+    let mut columns = ValueColumn::all(&link.table);
+    columns.retain(|column| {
+        !column.is_personal_for(link)
+            && (column.is_content && !column.is_personal_if_removed(link)
+                || column.is_personal_if_blanked(link))
+    });
+    if columns.is_empty() {
+        return;
+    }
+
+    let names: Vec<_> = columns.into_iter().map(|column| column.name).collect();
+    let mut for_key = String::new();
+    if link.has_other_party && !link.people.contains(&link.table.oid) {
+        for_key = format!(
+            " The answer shared for \"{}\" restores the former effect on all, and exports the rows.",
+            link.column.name
+        );
+    }
+    let table = link.table.name.to_string();
+    errors::fewer_personal_columns(&table, &link.column.name, &names.join(", "), &for_key)
+        .report(PgLogLevel::WARNING);
+}
 
 /// Warns about the columns that erased until release 0.10.0, because a nullable key such as
 /// `forums.last_post_id` made a default child. These include descendants such as `rules.forum_id`.
 pub fn warn_of_lost_children() {
+    warn_of_dropped_guesses();
     if defaults::declared().is_empty() {
         return;
     }

@@ -15,8 +15,8 @@ use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{self, Column, columns, constraints};
 use crate::pg::claims;
-use crate::text::generic_key::{self, CONTENT_TYPES};
-use crate::text::secret::{words, words_with_digits};
+use crate::text::generic_key::{self, CONTENT_TYPES, is_content_type_of, is_type_of};
+use crate::text::secret::words_with_digits;
 use crate::text::table_name::{spellings, spells_table};
 use crate::undo::planning::column::INTEGERS;
 use crate::undo::planning::target::ParentKey;
@@ -179,9 +179,9 @@ impl ReferenceFinder {
 
         let mut found = Vec::new();
         for id in &ids {
-            let content_type = content_types.iter().find(|one| one.role() == id.role());
-            let type_words = [&id.stem[..], &["type".to_owned()]].concat();
-            let model_name = logged.iter().find(|one| words(&one.name) == type_words);
+            let content_type =
+                (content_types.iter()).find(|one| is_content_type_of(one.name, id.name));
+            let model_name = logged.iter().find(|one| is_type_of(&one.name, id.name));
 
             // The digit belongs to the table's name in `s3_object_id`, but not in `user2_id`.
             let mut with_digits = words_with_digits(id.name);
@@ -245,10 +245,6 @@ impl IdColumn<'_> {
             stem: generic_key::stem(&column.name)?,
             id_type: comparable_type(column),
         })
-    }
-
-    fn role(&self) -> &[String] {
-        generic_key::role(&self.stem)
     }
 
     fn reference(

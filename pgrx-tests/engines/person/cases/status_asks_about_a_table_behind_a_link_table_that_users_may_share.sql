@@ -12,7 +12,7 @@ CREATE TABLE complaints (id int PRIMARY KEY, room_id int REFERENCES rooms, user_
 SELECT audit_tables();
 SELECT declare_people('users');
 SELECT hint FROM test.asked \gexec
-SELECT test.equal(test.listed(), 'talks:speakers.talk_id slots:talk_id');
+SELECT test.equal(test.listed(), 'talks:speakers.talk_id');
 SELECT test.equal(note, 'users may share it') FROM test.lines WHERE t = 'public.talks';
 BEGIN;
 SELECT test.reply('talks', 'no');
@@ -20,7 +20,7 @@ SELECT test.equal(detail, '') FROM test.asked;
 ROLLBACK;
 
 SELECT test.reply('talks', 'own');
-SELECT test.holds(test.listed() !~ 'talks:', test.listed());
+SELECT test.equal(test.listed(), NULL, 'the slots of a talk are not offered to each of its speakers');
 INSERT INTO users VALUES (1), (2);
 INSERT INTO talks VALUES (1, NULL, 'hers'), (2, NULL, 'shared');
 INSERT INTO speakers VALUES (1, 1, 1), (2, 2, 1), (3, 2, 2);

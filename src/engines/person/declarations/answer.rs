@@ -9,13 +9,16 @@ use crate::attachment::names::parse_expression;
 use crate::attachment::table::Table;
 use crate::engines::person::declarations::declare::declare;
 use crate::engines::person::map::case::ErasureScope;
-use crate::engines::person::map::column_names::{only_acts, refers_plainly_to};
+use crate::engines::person::map::column_names::{
+    is_named_after, only_acts, refers_plainly_to, suggests_a_person,
+};
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::link::{ENTRIES_STAY, Link, Withheld};
 use crate::engines::person::map::{self, defaults};
 use crate::engines::person::questions::line::OfferKind;
+use crate::engines::person::questions::look_alikes::is_look_alike;
 use crate::engines::person::questions::wording::{
-    describe_type_condition, holds_of_dismissal, type_condition,
+    describe_type_condition, holds_of_dismissal, parent_call, type_condition,
 };
 use crate::engines::person::questions::{missing_conditions, open_questions};
 use crate::engines::person::spec::{Answer, Entry, Holds, Role};
@@ -24,6 +27,7 @@ use crate::pg::catalog;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::query;
 use crate::pg::trees::expression::Expression;
+use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use std::cell::LazyCell;
 
@@ -152,6 +156,9 @@ impl AnsweredTable {
         }
         let has_own_line = self.holds(column) == Holds::Person && default.is_none();
         declare(column.table, entry);
+        if answer == Answer::No {
+            self.warn_of_dismissed_id(column);
+        }
 
         if !has_own_line {
             self.store_open_defaults(|_| true);
@@ -209,8 +216,9 @@ impl AnsweredTable {
         }
 
         if is_plain_id {
-            self.refuse_key_to_other_table(column);
-            link.entry.condition = self.stored(type_condition(&link, &link.people));
+            self.refuse_key_to_other_table(&link);
+            link.entry.condition =
+                self.stored(type_condition(&self.table, &column.name, &link.people));
         }
         link.entry
     }
@@ -229,20 +237,60 @@ impl AnsweredTable {
     }
 
     /// Refuses an `order_id` without a foreign key. It would count as a person's id, and give user
-    /// 7 the items of order 7.
-    fn refuse_key_to_other_table(&self, column: &ColumnRef) {
+    /// 7 the items of order 7. The column is accepted once it is declared as a person's id.
+    fn refuse_key_to_other_table(&self, link: &Link) {
+        let column = &link.column;
+        if map::declared(column.table, &column.name).is_some_and(|old| old.holds == Holds::Person) {
+            return;
+        }
+
+        // `user_id` seems to reference a table `users`, but not one such as `directory_users`.
         let tables = query::values::<Oid>(TABLES_IN_SAME_SCHEMA, &[column.table.into()]);
         let namesake = tables.into_iter().filter_map(Table::of).find(|other| {
-            refers_plainly_to(&column.name, &other.name.relation)
+            let name = &other.name.relation;
+            (is_named_after(&column.name, &self.table.name.relation, name)
+                || refers_plainly_to(&column.name, name) && !suggests_a_person(&column.name))
                 && defaults::key_of(other.oid).is_none()
         });
         if let Some(parent) = namesake
-            && !open_questions::is_look_alike(column)
+            && !is_look_alike(column)
         {
-            let table = self.table.name.to_string();
-            let parent = parent.name.to_string();
-            error::raise(errors::key_to_other_table(&table, &column.name, &parent));
+            error::raise(errors::key_to_other_table(
+                &self.table.name.to_string(),
+                &column.name,
+                &parent.name.to_string(),
+                &parent_call(&self.table, &column.name, &parent),
+                &link.call(true),
+            ));
         }
+    }
+
+    /// Warns that `no` erases nothing through a `user_id` without a foreign key, although it erases
+    /// deleted rows with one. The column may contain the ids of another system.
+    fn warn_of_dismissed_id(&self, column: &ColumnRef) {
+        let mut link =
+            Link::of_default(self.table.clone(), &column.name, Holds::Person, &self.keys);
+        // `doctor()` asks neither about a nullable `updated_by`, nor about `users.inviter_id`.
+        if link.action.is_some()
+            || link.is_nullable && only_acts(&column.name)
+            || defaults::key_of(column.table).is_some()
+            || !is_look_alike(column)
+        {
+            return;
+        }
+
+        defaults::assign_people(
+            std::slice::from_mut(&mut link),
+            &defaults::declared(),
+            &self.keys,
+        );
+        link.entry.condition = type_condition(&self.table, &column.name, &link.people);
+        errors::no_erases_nothing(
+            &self.table.name.to_string(),
+            &column.name,
+            &link.call(false),
+        )
+        .report(PgLogLevel::WARNING);
     }
 
     /// Returns the declaration that exports nothing, and erases at most what the `default` does.

@@ -5,7 +5,7 @@ use crate::attachment::table::Table;
 use crate::engines::person::map;
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::personal_columns::{self, ValueColumn};
-use crate::engines::person::questions::open_questions;
+use crate::engines::person::questions::look_alikes::is_look_alike;
 use crate::engines::person::spec::{Answer, Entry, Holds, Role};
 use crate::error::{self, person as errors};
 use crate::pg::catalog;
@@ -20,7 +20,7 @@ pub fn declare_personal(table: &Table, column_name: &str) {
     let old = map::declared(table.oid, &name);
     let foreign_keys = ForeignKeys::of_table(table.oid);
     let keys = personal_columns::key_columns(table, &foreign_keys, &Vec::from_iter(&old));
-    if keys.contains(&name) || open_questions::is_look_alike(&ColumnRef::new(table.oid, &name)) {
+    if keys.contains(&name) {
         refuse_key(table, &name);
     }
 
@@ -42,17 +42,17 @@ pub fn refuse_key(table: &Table, column_name: &str) -> ! {
     ))
 }
 
-/// Checks whether the column was declared personal, or could be personal by its type or name.
-/// `declare_rows` then takes the answer `no` to mean that the column's values are not personal.
+/// Checks whether the column was declared personal, or could be personal by its type, its name or
+/// a removal. `declare_rows` then takes the answer `no` to mean that its values are not personal.
 ///
 /// A column such as `username`, which only may copy a name, is excluded if it also looks like a
 /// reference to a person. For that column, `no` means that it is no such reference.
 pub fn can_be_personal(table: &Table, name: &str) -> bool {
     let is_declared =
         map::declared(table.oid, name).is_some_and(|old| old.answer == Some(Answer::Personal));
-    let is_key = || open_questions::is_look_alike(&ColumnRef::new(table.oid, name));
+    let is_key = || is_look_alike(&ColumnRef::new(table.oid, name));
     let is_guessed = |column: &ValueColumn| {
-        column.name == name && (column.is_guessed() || column.may_copy_name && !is_key())
+        column.name == name && (column.is_guessed() || column.is_content && !is_key())
     };
     is_declared || ValueColumn::all(table).iter().any(is_guessed)
 }
@@ -78,7 +78,7 @@ fn is_erased_through_a_link(table: &Table, name: &str) -> bool {
     };
     map::links().iter().any(|link| {
         let is_column_erased = personal_columns::has_staying_rows(link)
-            && column.is_personal_for(link)
+            && column.is_personal_if_blanked(link)
             && !column.is_copy_for_other_key(link);
         link.table.oid == table.oid && (link.is_key_of_people() || is_column_erased)
     })

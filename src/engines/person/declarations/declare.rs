@@ -7,17 +7,19 @@ use crate::attachment::{module_script, secrets};
 use crate::engines::audit::log_copies::stopped;
 use crate::engines::person::map::foreign_keys::ForeignKeys;
 use crate::engines::person::map::link::Link;
-use crate::engines::person::map::{defaults, former};
-use crate::engines::person::questions::{open_questions, unmet_conditions};
+use crate::engines::person::map::{defaults, former, search};
+use crate::engines::person::questions::look_alikes::is_look_alike;
+use crate::engines::person::questions::unmet_conditions;
 use crate::engines::person::spec::{Entry, Holds};
 use crate::engines::person::{export, map};
-use crate::error::person as errors;
+use crate::error::{self, person as errors};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
 pub fn declare(table: Oid, mut entry: Entry) {
     let link = map::link_of(table, &entry);
     if entry.exported || link.is_owned() {
+        refuse_ambiguous_id(&link);
         export::require_exportable(&link);
     }
 
@@ -25,7 +27,7 @@ pub fn declare(table: Oid, mut entry: Entry) {
         if link.may_hold_values() {
             entry.confirmed = map::declared(table, &entry.key())
                 .is_some_and(|old| old.holds == Holds::Person)
-                || open_questions::is_look_alike(&link.column);
+                || is_look_alike(&link.column);
             if !entry.confirmed {
                 errors::not_an_id(&link.table.name.to_string(), &entry.key())
                     .report(PgLogLevel::WARNING);
@@ -63,6 +65,18 @@ pub fn declare(table: Oid, mut entry: Entry) {
         let mut links = map::links();
         links.retain(|other| other.column == link.column);
         migrations::store_stopped_links(&links);
+    }
+}
+
+/// Refuses to export through an integer `author_id` that fits both `users` and `admins`. A text
+/// column is accepted, because it can contain the uuids of accounts.
+fn refuse_ambiguous_id(link: &Link) {
+    if link.may_be_ambiguous()
+        && !search::holds_uuids(link)
+        && !defaults::candidates(link, &defaults::declared()).is_empty()
+    {
+        let table = link.table.name.to_string();
+        error::raise(errors::ambiguous_id(&table, &link.column.name));
     }
 }
 

@@ -167,7 +167,7 @@ fn personal_columns_of(link: &Link) -> Vec<(i16, DroppedColumn)> {
 
     let mut found = Vec::new();
     for column in ValueColumn::all(&link.table) {
-        if column.is_personal_for(link)
+        if column.is_personal_if_blanked(link)
             && let Some(number) = lookup::column_number(link.table.oid, &column.name)
         {
             found.push((number, column.into()));

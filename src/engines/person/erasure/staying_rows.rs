@@ -196,7 +196,7 @@ impl StayingRows<'_> {
     /// post may have had that slug before.
     fn followed_children(&self, visit: &Visit) -> Vec<(usize, usize)> {
         let link = visit.link;
-        if !finds_own_rows(link) && link.case != LinkCase::Child {
+        if link.has_other_party || !finds_own_rows(link) && link.case != LinkCase::Child {
             return Vec::new();
         }
 
@@ -252,7 +252,7 @@ impl StayingRows<'_> {
                 values: search::texts(&of_staying_parents, 0),
             };
             let mut since = None;
-            if has_children || columns.iter().any(|column| column.is_personal_for(link)) {
+            if has_children || columns.iter().any(|one| one.is_personal_if_blanked(link)) {
                 keys.extend(children.iter().cloned());
             } else {
                 // No column of this table is always personal, so a row matters only if a removal
@@ -455,12 +455,9 @@ impl StayingRows<'_> {
         // the people count.
         let id = time.value.as_ref().filter(|_| link.parent.is_none());
         let own_removals = id.and_then(|id| self.removals.get(&id.concat()));
-        let is_removal = |entry: &EntryFingerprints| {
-            let is_same = |removal: &TransactionStamp| removal.is_same(entry.transaction);
-            match own_removals {
-                Some(own) => own.iter().any(is_same),
-                None => self.removals.values().flatten().any(is_same),
-            }
+        let any_removal = |test: &dyn Fn(&TransactionStamp) -> bool| match own_removals {
+            Some(own) => own.iter().any(test),
+            None => self.removals.values().flatten().any(test),
         };
 
         let versions = time.versions.iter().map(|index| &history.versions[*index]);
@@ -470,15 +467,24 @@ impl StayingRows<'_> {
         for (index, column) in rows.compared().columns.iter().enumerate() {
             let has_value =
                 |entry: &EntryFingerprints| entry.values[index].iter().any(|one| one.is_value());
-            let is_overwritten =
-                |entry: &EntryFingerprints| entry.overwrites(index) && is_removal(entry);
+            let overwrites = || entries.clone().filter(|entry| entry.overwrites(index));
+            let is_removal =
+                |entry: &EntryFingerprints| any_removal(&|one| one.is_same(entry.transaction));
+            let is_blanking = |entry: &EntryFingerprints| {
+                let [_, new] = entry.values[index];
+                let start = entry.transaction.start;
+                !new.is_value() || any_removal(&|one| one.start.is_some() && one.start <= start)
+            };
+
             // A dropped key makes only itself personal, because the row may have a new owner.
             let is_personal = if link.ended.is_some() {
                 column.name == link.column.name
             } else {
                 always_personal[index]
                     || removed_links.iter().any(|link| column.is_copy_for(link))
-                    || column.is_content && entries.clone().any(is_overwritten)
+                    || column.is_personal_if_removed(link) && overwrites().any(is_removal)
+                    || overwrites().next_back().is_some_and(is_blanking)
+                        && column.is_personal_if_blanked(link)
             };
             if is_personal && entries.clone().any(has_value) {
                 personal.push(index);

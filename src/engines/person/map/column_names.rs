@@ -2,6 +2,7 @@
 //! PostgreSQL.
 
 use crate::text::secret::words;
+use crate::text::table_name::spells_table;
 
 /// Words for a person who works on a row without owning it, as in `reviewer_id`.
 const ACTORS: &str = "reviewer assignee approver moderator editor updater modifier checker verifier resolver closer \
@@ -30,10 +31,7 @@ pub fn refers_to(column: &str, table: &str) -> bool {
     let [.., stem, last] = &column[..] else {
         return false;
     };
-    let mut plurals = vec![format!("{stem}s"), format!("{stem}es"), stem.clone()];
-    plurals.extend(stem.strip_suffix('y').map(|start| format!("{start}ies")));
-    ["id", "uuid"].contains(&last.as_str())
-        && (plurals.contains(&noun) || (stem.as_str(), noun.as_str()) == ("person", "people"))
+    ["id", "uuid"].contains(&last.as_str()) && spells_table(stem, &noun)
 }
 
 /// Checks whether the column is named like a key to the table, without extra words. `user_id`
@@ -162,13 +160,22 @@ fn ends_in_one_of(column: &str, endings: &str) -> bool {
     (0..words.len()).any(|start| is_listed(words[start..].concat()))
 }
 
-/// Checks whether `other` says to which table the column refers, as `owner_type` does for
-/// `owner_id`.
-pub fn is_type_of(other: &str, column: &str) -> bool {
-    match (&words(other)[..], &words(column)[..]) {
-        ([stem @ .., last], [own @ .., _]) => last == "type" && !stem.is_empty() && stem == own,
-        _ => false,
-    }
+/// Checks whether a key to `table` is named after that table, or like an author or owner.
+/// `physician_id` is not, so its rows may describe other people.
+pub fn suggests_an_owner(column: &str, table: &str) -> bool {
+    let nouns = words(table);
+    let is_owner = |word: &String| {
+        let noun = word.trim_end_matches("id").trim_end_matches("name");
+        nouns.iter().any(|own| spells_table(noun, own))
+            || [
+                WRITERS,
+                AUTHORSHIP,
+                "person account buyer recipient writer uid",
+            ]
+            .iter()
+            .any(|list| list.split(' ').any(|one| one == noun || one == word))
+    };
+    words(column).iter().any(is_owner)
 }
 
 /// Checks whether the name has a word for a person before `id`, as `owner_id` does.

@@ -8,13 +8,14 @@
 use super::case::{Declaration, LinkCase};
 use super::column_names::{only_acts, refers_to};
 use super::foreign_keys::{self, ColumnRef, ForeignKeys};
-use super::link::{Link, Withheld};
+use super::link::{Link, Withheld, type_column};
 use crate::attachment::secrets::table_looks_secret;
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::person::spec::{Holds, Id, People};
 use crate::pg::catalog;
 use crate::pg::catalog::constraints::KeyAction;
+use crate::text::generic_key;
 use crate::text::table_name::spells_table;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
@@ -97,7 +98,7 @@ pub fn assign_people(links: &mut [Link], all: &[Declared], keys: &ForeignKeys) {
                 .get_or_insert(foreign_keys::describe_on_delete(action));
         }
         if link.people.is_empty() && link.action.is_none() {
-            link.people = infer_people(link, all, &holders);
+            link.people = infer_people(link, all, &holders, confirms_namesake);
         }
     }
 }
@@ -170,12 +171,9 @@ pub fn add(
     }
 }
 
-/// Guesses which tables of people a column without a foreign key references, among those with the
-/// same owner and a compatible id type. Uuids are globally unique, so all tables with uuids are
-/// returned. But id 7 may exist in both `users` and `admins`, so at most one other table is chosen:
-/// by the column's name (`admin_id`), by its declared condition (`owner_type = 'Admin'`), or by a
-/// foreign key column of the same name elsewhere.
-fn infer_people(link: &Link, all: &[Declared], holders: &[HashSet<ColumnRef>]) -> Vec<Oid> {
+/// Returns the tables of people that a column without a foreign key can reference: those with the
+/// same owner and a compatible id type.
+pub fn candidates<'a>(link: &Link, all: &'a [Declared]) -> Vec<&'a Declared> {
     let own = link
         .table
         .column(&link.column.name)
@@ -183,18 +181,52 @@ fn infer_people(link: &Link, all: &[Declared], holders: &[HashSet<ColumnRef>]) -
     let fits = |people: &&Declared| {
         people.table.owner == link.table.owner && (own == Some(Id::Text) || own == people.id)
     };
-    let mut fitting: Vec<_> = all.iter().filter(fits).collect();
+    all.iter().filter(fits).collect()
+}
 
+/// Returns the tables of people that release 0.12.0 chose for a column without a foreign key.
+pub fn people_before_0_13_0(link: &Link, all: &[Declared], keys: &ForeignKeys) -> Vec<Oid> {
+    infer_people(link, all, &id_columns(all, keys).0, |_, _| true)
+}
+
+fn literals_of_condition(link: &Link) -> impl Iterator<Item = &str> {
+    let condition = link.entry.condition.as_deref().unwrap_or_default();
+    condition.split('\'').skip(1).step_by(2)
+}
+
+/// Checks whether the link shows that it references `table`, as another table's foreign key of the
+/// same name does. That key alone proves nothing: `announcements.author_id` may reference `admins`,
+/// while `diaries.author_id` has the ids of users.
+fn confirms_namesake(link: &Link, table: &str) -> bool {
+    let column = &link.column.name;
+    let mut classes =
+        literals_of_condition(link).filter_map(|one| one.rsplit([':', '\\', '.']).next());
+    // `declare_rows` gives an undeclared polymorphic key a condition that selects `table`.
+    link.is_default() && type_column(&link.table, column).is_some()
+        || classes.any(|class| spells_table(class, table))
+        || generic_key::stem(column).is_some_and(|stem| spells_table(&stem.concat(), table))
+}
+
+/// Guesses which of its [`candidates`] a column references. Uuids are globally unique, so all
+/// tables with uuids are returned. But id 7 may exist in both `users` and `admins`, so at most one
+/// other table is chosen: by the column's name (`admin_id`), by its declared condition
+/// (`owner_type = 'Admin'`), or by a foreign key of the same name elsewhere, if `is_confirmed`.
+fn infer_people(
+    link: &Link,
+    all: &[Declared],
+    holders: &[HashSet<ColumnRef>],
+    is_confirmed: fn(&Link, &str) -> bool,
+) -> Vec<Oid> {
+    let mut fitting = candidates(link, all);
     if fitting
         .iter()
         .filter(|people| people.id != Some(Id::Uuid))
         .count()
         > 1
     {
-        let condition = link.entry.condition.as_deref().unwrap_or_default();
         let is_in_condition = |people: &Declared| {
-            let mut literals = condition.split('\'').skip(1).step_by(2);
-            literals.any(|value| spells_table(value, &people.table.name.relation))
+            literals_of_condition(link)
+                .any(|value| spells_table(value, &people.table.name.relation))
         };
         let has_namesake = |people: &Declared| {
             let own = all
@@ -203,6 +235,7 @@ fn infer_people(link: &Link, all: &[Declared], holders: &[HashSet<ColumnRef>]) -
                 .filter(|(one, _)| one.table.oid == people.table.oid);
             own.flat_map(|(_, columns)| columns)
                 .any(|column| column.name == link.column.name)
+                && is_confirmed(link, &people.table.name.relation)
         };
         let tests: [&dyn Fn(&Declared) -> bool; 3] = [
             &|people| refers_to(&link.column.name, &people.table.name.relation),

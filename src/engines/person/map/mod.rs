@@ -131,6 +131,7 @@ fn read_links(undeclared: Option<&ColumnRef>, optional_keys: OptionalKeys) -> Ve
         if !people.is_empty() {
             defaults::add(&mut links, &people, &keys, optional_keys);
         }
+        link::mark_other_parties(&mut links);
         for link in links.iter_mut().filter(|link| link.entry.is_shared()) {
             let sentences = [link.entry.erasure.as_deref(), Some(ERASURE_OF_SHARED_ROWS)];
             let sentences: Vec<_> = sentences.into_iter().flatten().collect();

@@ -9,7 +9,7 @@ use super::case::ErasureScope;
 use super::column_names::{
     is_creator, is_named_like_a_key, is_named_like_a_name, is_named_like_a_personal_id,
     is_named_like_an_id, is_named_like_copy, is_named_like_own_value, is_named_personal,
-    is_named_personal_number, is_type_of, refers_to,
+    is_named_personal_number, refers_to,
 };
 use super::foreign_keys::ForeignKeys;
 use super::link::Link;
@@ -21,6 +21,7 @@ use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{self, columns};
 use crate::pg::trees::expression::has_word;
+use crate::text::generic_key::is_type_of;
 use pgrx::pg_sys::{self, Oid};
 use serde::{Deserialize, Serialize};
 
@@ -32,7 +33,7 @@ const BOOKKEEPING_TYPES: &[u8] = b"BDENRT";
 #[derive(Clone)]
 pub struct ValueColumn {
     pub name: String,
-    /// The column becomes personal in a row in which the person's removal overwrites it.
+    /// The column is neither a key nor bookkeeping, so a person's removal may make it personal.
     pub is_content: bool,
     /// The type or the name suggests a personal value, such as an IP address.
     looks_personal: bool,
@@ -153,11 +154,30 @@ impl ValueColumn {
         match self.answer {
             ColumnAnswer::No => false,
             _ if link.is_direct() && self.is_copy_for(link) => true,
-            ColumnAnswer::Personal => !is_about_somebody_else(link),
+            ColumnAnswer::Personal => !is_about_somebody_else(link) && !link.has_other_party,
             ColumnAnswer::Missing => {
                 self.looks_personal && self.copied_for.is_empty() && finds_own_rows(link)
             }
         }
+    }
+
+    /// Checks whether the column is personal in a row of `link` in which the person's removal
+    /// overwrites it. An order's `status` is not when a seller leaves, because the entries with its
+    /// former values are the buyer's.
+    pub fn is_personal_if_removed(&self, link: &Link) -> bool {
+        match self.answer {
+            ColumnAnswer::No => false,
+            ColumnAnswer::Personal => true,
+            ColumnAnswer::Missing => self.is_content && !link.has_other_party,
+        }
+    }
+
+    /// Checks whether the column is personal in a row of `link` in which it was blanked, or was
+    /// overwritten after the removal. The answer `personal` does not say whether a review's
+    /// `signature` is the author's or the seller's, so the seller's key needs that evidence.
+    pub fn is_personal_if_blanked(&self, link: &Link) -> bool {
+        self.is_personal_for(link)
+            || self.answer == ColumnAnswer::Personal && !is_about_somebody_else(link)
     }
 
     /// Checks whether the column is personal without an answer, at least for some link. This is

@@ -8,19 +8,21 @@ use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
 use crate::attachment::table::Table;
 use crate::attachment::{guard, store};
-use crate::engines::person::map::column_names::{is_type_of, refers_to};
-use crate::engines::person::map::link::Link;
+use crate::engines::person::map::column_names::refers_to;
+use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
+use crate::engines::person::map::link::{Link, type_column};
 use crate::engines::person::map::link_of;
 use crate::engines::person::spec::{Entry, Holds, Id};
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{self, columns, quote_ident};
 use crate::state::module_tables;
-use crate::text::generic_key::{CONTENT_TYPES, is_content_type_of};
+use crate::text::generic_key::{self, CONTENT_TYPES, is_content_type_of};
 use crate::text::table_name::spells_table;
 use pgrx::pg_sys::Oid;
 
 /// Returns the condition that a column without a foreign key lacks, if it has a type column.
 pub fn needed_by(link: &Link) -> Option<String> {
-    type_condition(link, &confusable_tables(link))
+    type_condition(&link.table, &link.column.name, &confusable_tables(link))
 }
 
 /// Returns the tables that a link references, if it has neither a foreign key nor a condition, and
@@ -60,23 +62,41 @@ struct TypeColumn {
 
 impl TypeColumn {
     fn of(table: &Table, key: &str) -> Option<TypeColumn> {
-        let columns = columns::all(table.oid);
-        let find = |is_named_for: fn(&str, &str) -> bool| {
-            let column = columns.iter().find(|one| is_named_for(&one.name, key))?;
-            Some(quote_ident(&column.name))
-        };
-        if let Some(name) = find(is_type_of) {
+        if let Some(name) = type_column(table, key) {
             return Some(TypeColumn {
-                name,
+                name: quote_ident(&name),
                 content_types: None,
             });
         }
 
-        let name = find(is_content_type_of)?;
-        let types = ContentTypes::of(catalog::find(&table.name.schema, CONTENT_TYPES)?)?;
+        let keys = ForeignKeys::of_table(table.oid);
+        let mut ids = Vec::new();
+        let mut types = Vec::new();
+        for name in columns::all(table.oid).into_iter().map(|one| one.name) {
+            let Some(stem) = generic_key::stem(&name) else {
+                continue;
+            };
+            match keys.parent(&ColumnRef::new(table.oid, &name)) {
+                Some(parent) if RelationName::of(parent.table)?.relation == CONTENT_TYPES => {
+                    types.push((name, parent.table))
+                }
+                Some(_) => (),
+                None if generic_key::names_content_type(&stem) => {
+                    types.push((name, catalog::find(&table.name.schema, CONTENT_TYPES)?))
+                }
+                None => ids.push(name),
+            }
+        }
+
+        // Django allows any two names, such as `content_type_id` and `item_id`. So a content type
+        // that belongs to no other id counts too.
+        let is_free = |name: &str| !ids.iter().any(|id| is_content_type_of(name, id));
+        let (name, content_types) = (types.iter().find(|(name, _)| is_content_type_of(name, key)))
+            .or_else(|| types.iter().find(|(name, _)| is_free(name)))
+            .filter(|_| ids.iter().any(|id| id == key))?;
         Some(TypeColumn {
-            name,
-            content_types: Some(types),
+            name: quote_ident(name),
+            content_types: Some(ContentTypes::of(*content_types)?),
         })
     }
 
@@ -86,7 +106,8 @@ impl TypeColumn {
         let column = &self.name;
         let Some(types) = &self.content_types else {
             let case = format!("if {column} names a table");
-            return Vec::from_iter(type_condition(link, referenced).map(|sql| (case, sql)));
+            let condition = type_condition(&link.table, &link.column.name, referenced);
+            return Vec::from_iter(condition.map(|sql| (case, sql)));
         };
 
         let types = types.read();

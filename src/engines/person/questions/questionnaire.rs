@@ -74,7 +74,10 @@ pub fn sections(all: &[OpenQuestions]) -> Vec<Finding> {
         );
     }
 
-    for question in questions().filter(|question| question.calls().next().is_some()) {
+    // Two tables of people can raise the same question.
+    let mut asked = BTreeSet::new();
+    for question in questions().filter(|one| !one.choices.is_empty() && asked.insert(&one.choices))
+    {
         sections.push(
             Finding::warning("", "")
                 .with_explanation(format!("Choose one answer, because {}.", question.text))

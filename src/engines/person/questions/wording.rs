@@ -6,24 +6,26 @@
 
 use super::line::{Offer, OfferKind};
 use super::mentions::CopiedColumns;
+use super::unmet_conditions;
 use crate::attachment::feature::Engine;
 use crate::attachment::fix::{FixStatement, select};
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
 use crate::engines::person::map::case::LinkCase;
-use crate::engines::person::map::column_names::{is_type_of, models_of, only_acts};
+use crate::engines::person::map::column_names::{models_of, only_acts, suggests_an_owner};
 use crate::engines::person::map::defaults::{self, Declared};
 use crate::engines::person::map::foreign_keys::ForeignKeys;
 use crate::engines::person::map::former;
-use crate::engines::person::map::link::{Link, Withheld};
-use crate::engines::person::spec::Holds;
-use crate::pg::catalog::{columns, quote_ident, quote_literal};
+use crate::engines::person::map::link::{Link, Withheld, type_column};
+use crate::engines::person::spec::{Entry, Holds};
+use crate::pg::catalog::{quote_ident, quote_literal};
 use crate::text::table_name;
 use pgrx::pg_sys::Oid;
 
 const IS_OWN: &str = "if the rows are the person's";
 const STAYS_SECRET: &str = "to keep each choice secret";
 pub(super) const OTHERWISE: &str = "otherwise";
+const NO_ERASES_NOTHING: &str = "so the answer no erases nothing (only if it has the ids of these people, call declare_personal_data with exported => false instead)";
 const ONLY_ACTED: &str = "names a person who may only have acted on the row";
 
 #[derive(Default)]
@@ -139,6 +141,10 @@ impl Question {
             None if link.is_default() && link.is_nullable && link.can_outlive() => {
                 ("has rows that can outlive the person", "exported now")
             }
+            None if link.case == LinkCase::LoneKey && has_other_role(link) => (
+                "may name somebody whom the rows do not describe",
+                "exported now",
+            ),
             _ => return None,
         };
 
@@ -202,25 +208,77 @@ impl Question {
         let is_hidden = is_hidden_from_person(&link, engines);
         if !is_hidden && leads_to_people(&mut link) {
             let note = match describe_type_condition(&link) {
-                Some(condition) => format!("where {condition}, in any spelling"),
-                None => "no foreign key".to_owned(),
+                Some(condition) => format!(
+                    "where {condition}, in any spelling, but no foreign key, {NO_ERASES_NOTHING}"
+                ),
+                None => format!("no foreign key, {NO_ERASES_NOTHING}"),
             };
             return Question::of_key(&link, doubt, OfferKind::Unmapped, &note);
         }
 
         // `declare_rows` could not tell which of several tables of people the column references.
-        link.entry.condition = type_condition(&link, &[people.table.oid]);
-        let column = link.column.name.clone();
-        let first = if is_hidden {
-            (STAYS_SECRET, link.call(false))
+        link.entry.condition = type_condition(&link.table, &link.column.name, &[people.table.oid]);
+        let mut calls = if is_hidden {
+            vec![(STAYS_SECRET, link.call(false))]
         } else if leads_to_people(&mut link) {
-            (IS_OWN, link.call(true))
+            vec![(IS_OWN, link.call(true))]
         } else {
-            (IS_OWN, parent_call(&link.table, &column, &people.table))
+            calls_for_each_table(&link, &declared)
         };
-        let calls = vec![first, (OTHERWISE, dismissal(&link.table, &column))];
+        calls.push((OTHERWISE, dismissal(&link.table, &link.column.name)));
         Question::choice(about(&link, doubt), calls)
     }
+
+    /// Returns the question which table of people a declared column references, if it has no
+    /// foreign key and several tables fit. Until the answer, nothing is exported or erased.
+    pub(super) fn of_ambiguous_id(link: &Link, declared: &[Declared]) -> Question {
+        let doubt = "has no foreign key, and fits several tables of people";
+        let mut calls = calls_for_each_table(link, declared);
+        calls.push((OTHERWISE, dismissal(&link.table, &link.column.name)));
+        Question::choice(about(link, doubt), calls)
+    }
+}
+
+fn calls_for_each_table(link: &Link, declared: &[Declared]) -> Vec<(&'static str, String)> {
+    let tables = defaults::candidates(link, declared).into_iter();
+    let case = "if it has the ids of this table";
+    tables
+        .map(|people| (case, call_for_people(link, &people.table)))
+        .collect()
+}
+
+/// Returns the call which declares that a column without a foreign key references `people`. If the
+/// column is declared already, a second call restores the other settings, such as `exported`.
+pub fn call_for_people(link: &Link, people: &Table) -> String {
+    let call = parent_call(&link.table, &link.column.name, people);
+    if link.is_default() {
+        return call;
+    }
+
+    // `declare_personal_data` keeps the parent only if it is given a condition.
+    let condition = (link.entry.condition.clone())
+        .or_else(|| type_condition(&link.table, &link.column.name, &[people.oid]))
+        .unwrap_or("true".to_owned());
+    let entry = Entry {
+        holds: Holds::Parent,
+        ..link.entry.clone()
+    };
+    let settings = unmet_conditions::calls(&link.table, &entry, condition);
+    format!("{call}; {settings}")
+}
+
+/// Checks for a foreign key such as `patients.physician_id`, which is not its table's primary key,
+/// and is named neither after what it references nor like an owner.
+fn has_other_role(link: &Link) -> bool {
+    let name = &link.column.name;
+    let is_named_after = |table: &Oid| {
+        Table::of(*table).is_some_and(|table| suggests_an_owner(name, &table.name.relation))
+    };
+    if link.people.iter().any(is_named_after) || link.table.primary_key() == [name.as_str()] {
+        return false;
+    }
+    let parent = ForeignKeys::of_table(link.table.oid).parent(&link.column);
+    parent.is_some_and(|parent| parent.referenced[0] != *name && !is_named_after(&parent.table))
 }
 
 pub(super) fn about(link: &Link, doubt: &str) -> String {
@@ -235,7 +293,7 @@ pub(super) fn holds_call(table: &Table, column: &str, holds: &str) -> String {
     )
 }
 
-pub(super) fn parent_call(table: &Table, column: &str, parent: &Table) -> String {
+pub fn parent_call(table: &Table, column: &str, parent: &Table) -> String {
     format!(
         "declare_parent({}, {}, {})",
         table.literal(),
@@ -266,14 +324,16 @@ pub fn holds_of_dismissal(table: &Table, column: &str) -> Holds {
     }
 }
 
-/// If the link is a polymorphic key such as `owner_id`, returns the condition that `owner_type`
-/// spells one of the tables `people`. It accepts `AdminUser`, `admin_users` and `Admin::User` alike.
-pub fn type_condition(link: &Link, people: &[Oid]) -> Option<String> {
-    let column = quote_ident(&type_column(&link.table, &link.column.name)?);
+/// If `key` is polymorphic, as `owner_id` is, returns the condition that `owner_type`
+/// spells one of the tables `people`. It accepts `AdminUser`, `admin_users` and `Admin::User`,
+/// and Laravel's `App\Models\AdminUser`. Any other namespace may have a model of the same name.
+pub fn type_condition(table: &Table, key: &str, people: &[Oid]) -> Option<String> {
+    let column = quote_ident(&type_column(table, key)?);
     let values = people
         .iter()
         .filter_map(|table| Table::of(*table))
         .flat_map(|table| table_name::spellings(&table.name.relation))
+        .flat_map(|name| ["", r"app\", r"app\models\"].map(|prefix| format!("{prefix}{name}")))
         .map(|value| quote_literal(&value))
         .reduce(|all, one| format!("{all}, {one}"))?;
     Some(format!(
@@ -290,14 +350,6 @@ pub fn describe_type_condition(link: &Link) -> Option<String> {
         .flat_map(|table| models_of(&table.name.relation))
         .map(|model| format!("{column} = {}", quote_literal(&model)))
         .reduce(|all, one| format!("{all} OR {one}"))
-}
-
-/// Returns the type column of a polymorphic key, such as `owner_type` for `owner_id`.
-pub(super) fn type_column(table: &Table, column: &str) -> Option<String> {
-    columns::all(table.oid)
-        .into_iter()
-        .map(|other| other.name)
-        .find(|other| is_type_of(other, column))
 }
 
 /// Checks whether the person in the link's column must not learn of the row. For example, Bob's

@@ -1,0 +1,157 @@
+//! Finds the *look-alikes*: columns that seem to contain a person's id, but have no foreign key and
+//! are not on the personal data map, such as `diaries.user_id`. They export and erase nothing, so
+//! `doctor()` asks about them, and `verify_erasure` searches them.
+
+use super::unmet_conditions;
+use super::wording::type_condition;
+use crate::attachment::table::Table;
+use crate::engines::person::map::column_names::{has_role_of_person, names_a_doer, refers_to};
+use crate::engines::person::map::defaults::{self, Declared};
+use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
+use crate::engines::person::map::link::{Link, type_column};
+use crate::engines::person::map::{self, as_modules_owner};
+use crate::engines::person::spec::{Holds, Id};
+use crate::pg::catalog::{self, lookup::RelationName};
+use crate::pg::query;
+use crate::text::generic_key::{self, is_type_of};
+use crate::text::secret::words;
+use crate::text::table_name::spells_table;
+use pgrx::pg_sys::Oid;
+use std::collections::HashSet;
+
+/// Lists the application's tables. Excludes the tables of the included modules, which are fully
+/// mapped already, and the audit logs with their internal tables.
+const TABLES: &str = "
+SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition AND c.relpersistence <> 't'
+  AND n.nspname NOT IN ('pg_catalog', 'information_schema', 'community_core', 'community_state', 'auth')
+  AND (n.nspname::text, c.relname::text) NOT IN (
+      SELECT schema || CASE WHEN is_private THEN '_private' ELSE '' END, relation
+      FROM community_state.module_object WHERE origin = 'module' AND kind = 'table')
+  AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = c.oid AND trigger_name IN ('audit_append', 'audit_protect'))";
+
+const WITHOUT_KEY: &str = "
+SELECT attrelid, attname::text, atttypid FROM pg_attribute a
+WHERE attrelid = ANY ($1) AND attnum > 0 AND NOT attisdropped
+  AND NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = a.attrelid AND contype = 'f' AND a.attnum = ANY (conkey))
+ORDER BY attrelid::regclass::text, attnum";
+
+/// Returns the application's tables, except those whose primary key is declared with
+/// `holds => 'nobody'`.
+pub(super) fn tables(links: &[Link]) -> Vec<Oid> {
+    let mut tables = as_modules_owner(|| query::values::<Oid>(TABLES, &[]));
+    let nobodys: Vec<_> = links.iter().filter(|link| link.ignores_table()).collect();
+    tables.retain(|table| nobodys.iter().all(|link| link.table.oid != *table));
+    tables
+}
+
+/// Returns the unmapped columns without a foreign key that seem to contain ids of `people`. They
+/// have a suitable type, and are named after the table (`user_id`), like a mapped column, or after
+/// a role (`owner_id`, `created_by`). Or their type column, such as `voter_type`, names the table.
+pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
+    let is_key = |link: &Link| link.column.name == people.key || link.column.name == "id";
+    let mapped = links
+        .iter()
+        .filter(|link| link.leads_to(Some(people.table.oid)));
+    let mapped = mapped.filter(|link| {
+        link.entry.holds == Holds::Person && !is_key(link) && !link.may_hold_values()
+    });
+    let mut names: HashSet<_> = mapped.map(|link| link.column.name.clone()).collect();
+
+    let tables = tables(links);
+    let columns = query::rows(WITHOUT_KEY, &[tables.clone().into()], |row| {
+        (
+            ColumnRef::new(row.required(1), &row.required::<String>(2)),
+            row.required::<Oid>(3),
+        )
+    });
+
+    // Report names such as `owner_id` only if there is one table of people. With several, the name
+    // does not show which one it references.
+    let has_one_table = defaults::declared().len() == 1;
+    let nouns = nouns_for(people, &tables, has_one_table);
+    let typed = keys_whose_type_names(people, &columns, links);
+    let fits = |(column, type_oid): &(ColumnRef, Oid), names: &HashSet<String>| {
+        let has_type = || {
+            Table::of(column.table).is_some_and(|table| type_column(&table, &column.name).is_some())
+        };
+        let id = Id::of(catalog::base_type(*type_oid));
+        let has_role = || {
+            has_role_of_person(&column.name) && (id == people.id || has_type())
+                || names_a_doer(&column.name) && id == people.id
+        };
+        (names.contains(&column.name)
+            || has_one_table && has_role()
+            || nouns.iter().any(|noun| refers_to(&column.name, noun))
+            || typed.contains(column))
+            && [people.id, Some(Id::Text)].contains(&id)
+            && links.iter().all(|link| link.column != *column)
+    };
+
+    // Once an integer `owner_id` is declared, a text column of that name is named like a mapped
+    // column. Report it now, so that the answer raises no new question.
+    let found = columns.iter().filter(|column| fits(column, &names));
+    let found: Vec<_> = found.map(|(column, _)| column.name.clone()).collect();
+    names.extend(found);
+
+    let link = |(column, _): (ColumnRef, Oid)| {
+        Some(Link::of_default(
+            Table::of(column.table)?,
+            &column.name,
+            Holds::Person,
+            &ForeignKeys::default(),
+        ))
+    };
+    let alike = columns.into_iter().filter(|column| fits(column, &names));
+    alike.filter_map(link).collect()
+}
+
+/// Returns the words after which a key to `people` may be named: `account_id` and `user_id` for
+/// `user_account`, and `user_id` for the only table of people, whatever its name. But `shop_id`
+/// does not reference `shop_users` if there is a table `shops`.
+fn nouns_for(people: &Declared, tables: &[Oid], is_only_table: bool) -> Vec<String> {
+    let mut nouns = words(&people.table.name.relation);
+    let last = nouns.pop();
+    nouns.extend(is_only_table.then(|| "user".to_owned()));
+    for table in tables.iter().filter_map(|table| RelationName::of(*table)) {
+        nouns.retain(|noun| !spells_table(noun, &table.relation));
+    }
+    nouns.extend(last);
+    nouns
+}
+
+/// Returns the unmapped polymorphic keys among `columns`, such as `voter_id`, for which a sample of
+/// the type column has the name of `people`. Reads only the caller's own tables.
+fn keys_whose_type_names(
+    people: &Declared,
+    columns: &[(ColumnRef, Oid)],
+    links: &[Link],
+) -> Vec<ColumnRef> {
+    let mut found = Vec::new();
+    for of_table in columns.chunk_by(|one, other| one.0.table == other.0.table) {
+        for (column, _) in of_table {
+            if generic_key::stem(&column.name).is_some()
+                && (of_table.iter()).any(|(other, _)| is_type_of(&other.name, &column.name))
+                && links.iter().all(|link| link.column != *column)
+                && let Some(table) = Table::of(column.table)
+                && table.is_owned_by_caller()
+                && let Some(condition) = type_condition(&table, &column.name, &[people.table.oid])
+                && unmet_conditions::is_met_in_sample(&table, &condition)
+            {
+                found.push(column.clone());
+            }
+        }
+    }
+    found
+}
+
+/// Checks whether [`look_alikes`] would take the column for a person's id if it were not declared,
+/// as it does a `user_id` without a foreign key.
+pub fn is_look_alike(column: &ColumnRef) -> bool {
+    defaults::declared().iter().any(|people| {
+        let mut links = map::links();
+        links.retain(|link| link.column != *column);
+        let alike = look_alikes(people, &links);
+        alike.iter().any(|link| link.column == *column)
+    })
+}
