@@ -125,7 +125,7 @@ In a copy of a template, the modules can belong to a role other than the databas
 transfers them to the database owner, together with your own objects in their schemas. None of their code runs as a
 superuser. Nothing is transferred if the database owner is a superuser.
 
-Returns: One row for each module. A module that fails is left unchanged, and its row has the error.
+Returns: One row for each module. A module that fails is left unchanged, and its row has the error and its hint.
 
 Errors:
 - 55P03: A table could not be locked within `lock_timeout`, and nothing has changed.

@@ -60,25 +60,20 @@ mod upgrading;
 
 pub use topics::definition::VERSION;
 
-use crate::attachment::compat::add_later_triggers;
-use crate::attachment::lost_rules;
-use crate::engines;
 use crate::error::{self, required};
 use crate::pg::context::with_ordinary_objects;
 use crate::pg::owner_rights::as_state_owner;
 use crate::pg::query::{self, Snapshot};
-use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::settings;
 use crate::state;
-use crate::state::module_run::{ModuleRun, RunKind, RunOutcome};
 use adoption::{finding, plan};
 use apply::install;
 use compare::{describe, difference};
 use pgrx::prelude::*;
 use removal::remove;
 use topics::definition;
-use upgrading::upgrade::Upgrade;
-use upgrading::{catch_up, lock_budget, migration, scope, upgrade};
+use upgrading::upgrade::OnError;
+use upgrading::{catch_up, migration, missing_consents, scope, upgrade};
 
 #[pg_extern]
 fn install_module(
@@ -93,6 +88,7 @@ fn install_module(
     let is_due = as_state_owner(|| migration::is_due(schema));
     migration::require_updated_extension();
     if is_due {
+        as_state_owner(|| missing_consents::check(schema));
         migration::migrate_engines();
     }
 
@@ -263,70 +259,8 @@ fn migrate_modules() -> TableIterator<
     let _snapshot = Snapshot::PerQuery.enter();
     handover::hand_over();
 
-    let mut budget = lock_budget::LockBudget::of_caller();
-    let is_before_0_5_0 = compat::is_before_0_5_0();
-
-    // Plan each schema in a subtransaction, so that an error in one does not stop the others. A
-    // lock timeout, deadlock or cancellation still ends the whole call.
-    let upgrades = as_state_owner(|| {
-        state::create();
-        state::update_access();
-        state::settings::remember();
-        migration::require_updated_extension();
-        let plan = |schema: String| {
-            let upgrade = attempt_unless_locked(|| Upgrade::plan(&schema));
-            (schema, upgrade)
-        };
-        registry::schemas()
-            .into_iter()
-            .map(plan)
-            .collect::<Vec<_>>()
-    });
-
-    let planned = upgrades
-        .iter()
-        .filter_map(|(_, upgrade)| upgrade.as_ref().ok());
-    let of_engines = upgrade::engine_locks(is_before_0_5_0);
-    budget.lock(&upgrade::all_locks(planned, &of_engines));
-
-    budget.within(|| {
-        migration::migrate_engines();
-        let rows = as_state_owner(|| upgrades.into_iter().map(migrate).collect::<Vec<_>>());
-
-        // `add_later_triggers` adds this release's new triggers to tables in any schema. Skip it if
-        // a module failed to upgrade, because that module must stay unchanged.
-        if rows.iter().all(|(.., failure)| failure.is_none()) {
-            add_later_triggers(&engines::all());
-        }
-
-        if is_before_0_5_0 {
-            compat::migrate_to_0_5_0();
-        }
-        lost_rules::store_missing_rules(&engines::all());
-        TableIterator::new(rows)
-    })
-}
-
-/// Runs the planned upgrade of one schema, and returns its row of `migrate_modules()`. After an
-/// error, the schema keeps its version and the row contains the message.
-fn migrate(
-    (schema, upgrade): (String, Result<Upgrade, String>),
-) -> (String, String, String, String, Option<String>) {
-    let registry::Installed {
-        module, version, ..
-    } = registry::require(&schema);
-
-    let module_run = ModuleRun::start(&schema, RunKind::Migration);
-    let outcome = upgrade.and_then(|upgrade| attempt_unless_locked(|| upgrade.run()));
-    let failure = outcome.err();
-
-    let now = if let Some(error) = &failure {
-        module_run.end(RunOutcome::Failed(error));
-        version.clone()
-    } else {
-        VERSION.to_owned()
-    };
-    (module.name.to_owned(), schema, version, now, failure)
+    as_state_owner(migration::require_updated_extension);
+    TableIterator::new(upgrade::upgrade(OnError::SkipModule))
 }
 
 #[pg_extern]
@@ -363,7 +297,7 @@ fn upgrade_modules() {
     with_ordinary_objects(|| {
         compat::pass_on_extension_grants();
         if is_last {
-            upgrade::upgrade();
+            upgrade::upgrade(OnError::Abort);
         }
     });
 }

@@ -178,13 +178,13 @@ impl ModuleChange {
                 is_trial: false,
             }
             .run(&self.script);
-            if scope.avoids_scans
+            if scope.is_installed
                 && self
                     .repairs
                     .iter()
                     .any(|key| key.kind == ObjectKind::Trigger)
             {
-                rollup_triggers::replace_triggers(schema, &self.ours, &describe_now(), scope);
+                rollup_triggers::replace_triggers(schema, &self, &describe_now(), scope);
             }
             scope.own.restore_kept(schema, &self.ours, describe_now);
         }

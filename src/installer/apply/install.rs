@@ -51,7 +51,7 @@ pub fn install(module: &'static Module, schema: &str, part: Option<&str>) {
         } else {
             Some(ModuleRun::start(schema, RunKind::Installation))
         };
-        install_parts(module, schema, parts, &ChangeScope::default());
+        install_parts(module, schema, parts, &ChangeScope::of_installation(schema));
         state::settings::remember();
         if let Some(module_run) = module_run {
             module_run.end(RunOutcome::Finished);

@@ -110,6 +110,20 @@ impl Existing<'_> {
             {
                 !self.creates_table_of(code)
             }
+            // This call would overwrite imported values, such as a customer's `last_purchase_date`.
+            StatementKind::Call if self.scope.is_installed && calls(code, "create_rollup(") => {
+                !self.creates_table_of(code)
+            }
+            // The call would replace the owner's own audit triggers until they are restored, and
+            // meanwhile warn that the owner's exclusions have ended.
+            StatementKind::Call
+                if calls(code, "audit_changes(")
+                    && self.keeps(|key| {
+                        key.name.starts_with("audit_record") && mentions(code, &key.relation)
+                    }) =>
+            {
+                true
+            }
             StatementKind::Call if CREATE_CALLS.iter().any(|function| calls(code, function)) => {
                 let names = FxHashSet::from_iter(names_in(code));
                 !self

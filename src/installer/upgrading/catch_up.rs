@@ -20,7 +20,7 @@ use crate::pg::transaction::batch::run_unless_blocked;
 use crate::state::module_run::{ModuleRun, RunKind, RunOutcome};
 
 /// Marks a step that recounts a table's rollups in Rust instead of running SQL, as in
-/// `RECOUNT forum.community_posts`.
+/// `RECOUNT forum.community_posts`. Each further line of the step is a column to recount.
 const RECOUNT: &str = "RECOUNT ";
 
 /// Selects the first queued step and locks its row, so that two sessions never run the same batch.
@@ -38,9 +38,11 @@ pub fn queue(schema: &str, step: &str, statement: &str) {
     );
 }
 
-/// Adds a step that recounts the rollup columns of the table `parent`, in batches.
-pub fn queue_recount(schema: &str, parent: &str) {
-    queue(schema, &recount_step(parent), &format!("{RECOUNT}{parent}"));
+/// Adds a step that recounts these rollup columns of the table `parent`, in batches.
+pub fn queue_recount(schema: &str, parent: &str, columns: impl IntoIterator<Item = String>) {
+    let mut lines = vec![format!("{RECOUNT}{parent}")];
+    lines.extend(columns);
+    queue(schema, &recount_step(parent), &lines.join("\n"));
 }
 
 /// Returns the names of the unfinished steps of `schema`.
@@ -103,8 +105,10 @@ fn next() -> Option<(String, i32, String, Option<String>)> {
 
 /// Runs a step's statement, and returns the next position.
 fn batch(statement: &str, position: Option<String>) -> Option<String> {
-    if let Some(parent) = statement.strip_prefix(RECOUNT) {
-        return recount_batch(parent, position.as_deref());
+    if let Some(names) = statement.strip_prefix(RECOUNT) {
+        let names: Vec<_> = names.lines().collect();
+        let (parent, columns) = names.split_first()?;
+        return recount_batch(parent, columns, position.as_deref());
     }
     if !statement.contains("$1") {
         run(statement, &[]);

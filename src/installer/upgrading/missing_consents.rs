@@ -1,31 +1,45 @@
-//! Warns of the users of linkup whom an upgrade excludes. Since 0.12.0, a user without one of the
-//! three required consents is treated like a suspended one. An adopted table `users` may never have
-//! stored the consents, and then all its users are affected.
+//! Protects the meetings of linkup's users who lack a consent. Since 0.12.0, a user without one of
+//! the three required consents is treated like a suspended one, so `maintain()` cancels the user's
+//! upcoming LinkUps for good. An adopted table `users` may never have stored the consents.
 
 use crate::error;
 use crate::installer::compat::is_older_than;
 use crate::installer::registry;
-use crate::pg::catalog::{self, quote_qualified};
+use crate::pg::catalog::{self, quote_ident};
 use crate::pg::query::{self, Uncached};
 use pgrx::PgLogLevel;
 
-/// Warns if `schema` has linkup of an earlier release, with active users who lack a consent. It
-/// reads the whole table, so call it before the upgrade acquires its locks.
-pub fn warn(schema: &str) {
-    if registry::require(schema).module.name != "linkup"
-        || !is_older_than(schema, "0.12.0")
-        || catalog::find(schema, "users").is_none()
+const TABLES: [&str; 4] = ["users", "linkups", "linkup_participants", "linkup_invites"];
+/// The most user ids that the error lists.
+const LISTED: usize = 100;
+
+/// Refuses to upgrade linkup from a release before 0.12.0 while a user without a consent has an
+/// upcoming LinkUp, place or invite. Otherwise it warns of the active users without one. It reads
+/// the whole table `users`, so call it before the upgrade acquires its locks.
+pub fn check(schema: &str) {
+    if !is_older_than(schema, "0.12.0")
+        || registry::installed(schema).is_none_or(|found| found.module.name != "linkup")
+        || TABLES
+            .iter()
+            .any(|table| catalog::find(schema, table).is_none())
     {
         return;
     }
 
-    let table = quote_qualified(schema, "users");
-    let lacking = format!(
-        "SELECT count(*) FROM {table}
-         WHERE state::text = 'active' AND deleted_at IS NULL
-           AND (age_consent AND terms_consent AND privacy_consent) IS NOT TRUE"
-    );
-    if let Some(count @ 1..) = query::value::<i64>(Uncached(&lacking), &[]) {
-        error::module::users_without_consent(count, &table).report(PgLogLevel::WARNING);
+    let schema = quote_ident(schema);
+    let lacking = include_str!("missing_consents.sql").replace("@schema@", &schema);
+    let (active, expected): (i64, Vec<String>) =
+        query::rows(Uncached(&lacking), &[], |row| (row.value(1), row.value(2))).remove(0);
+
+    if !expected.is_empty() {
+        let ids = expected[..expected.len().min(LISTED)].join(", ");
+        error::raise(error::module::meetings_without_consent(
+            expected.len(),
+            &schema,
+            &ids,
+        ));
+    }
+    if active > 0 {
+        error::module::users_without_consent(active, &schema).report(PgLogLevel::WARNING);
     }
 }

@@ -5,7 +5,8 @@
 //! [`lock_budget`], runs the [`migration`] steps and applies the plans. [`rollup_triggers`] changes
 //! counters without a recount, and [`last_indexes`] may build new indexes at the end. Backfills,
 //! recounts and validations are left to [`catch_up`], after the commit. [`old_sessions`] warns of
-//! sessions that must reconnect, and [`missing_consents`] of users whom linkup now excludes.
+//! sessions that must reconnect, and [`missing_consents`] refuses an upgrade that would cancel
+//! meetings in linkup.
 
 pub mod catch_up;
 pub mod last_indexes;

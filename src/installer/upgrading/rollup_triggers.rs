@@ -1,31 +1,34 @@
-//! Updates a module's rollups in an upgrade. Calling `create_counter()` would recount whole tables
-//! under the upgrade's locks, so this writes the triggers itself and leaves the recount to
-//! `catch_up()`. The JSON argument of these triggers lists all rollups of their table.
+//! Updates a module's rollups in an upgrade or repair. Calling `create_counter()` would recount
+//! whole tables under the upgrade's locks, so this writes the triggers itself and leaves the recount
+//! to `catch_up()`. The JSON argument of these triggers lists all rollups of their table.
 
 use super::catch_up;
 use super::scope::ChangeScope;
 use crate::attachment::trigger_text::TriggerText;
 use crate::engines::rollup::spec::{CHILD, PARENT};
-use crate::installer::compare::describe::SchemaDescription;
+use crate::installer::apply::change::ModuleChange;
+use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::rollup_list;
 use crate::installer::registry::{ObjectOrigin, objects, run};
 use crate::installer::topics::placeholders::in_schema;
 use crate::pg::catalog::quote_ident;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-/// Replaces the rollup triggers that differ from `expected`, keeping the rollups that the
-/// application has added to them. Queues a recount of each table with a new or changed rollup
-/// column.
+/// Replaces the rollup triggers that differ from the module's, keeping the rollups that the
+/// application has added to them. Queues a recount of each changed rollup, and of each new column.
+///
+/// An existing column that becomes a rollup is not recounted. It may hold values that no child row
+/// explains, such as the `last_purchase_date` of a customer who was imported without sales.
 pub fn replace_triggers(
     schema: &str,
-    expected: &SchemaDescription,
+    change: &ModuleChange,
     found: &SchemaDescription,
     scope: &ChangeScope,
 ) {
     let recorded = std::cell::LazyCell::new(|| objects(schema, ObjectOrigin::Module));
-    let mut parents = BTreeSet::new();
-    for difference in scope.differences(expected, found) {
+    let mut recounts = BTreeMap::<String, BTreeSet<String>>::new();
+    for difference in scope.differences(&change.ours, found) {
         let key = &difference.key;
         let wanted = difference.expected.unwrap_or_default();
         let Some(wanted) = TriggerText::parse(&wanted).filter(|call| {
@@ -41,12 +44,16 @@ pub fn replace_triggers(
         };
 
         let known = rollup_list::counters(former);
-        let ours = rollup_list::counters(Some(wanted));
-        parents.extend(
-            ours.into_iter()
-                .filter(|one| !known.contains(one))
-                .map(|new| new.parent),
-        );
+        for new in rollup_list::counters(Some(wanted)) {
+            let table = new.parent.rsplit('.').next().unwrap_or_default();
+            let column = FactKey::of(ObjectKind::Column, table, &new.column);
+            let is_changed = known
+                .iter()
+                .any(|old| old.has_column_of(&new) && *old != new);
+            if is_changed || change.found.get(&column).is_none() {
+                recounts.entry(new.parent).or_default().insert(new.column);
+            }
+        }
 
         let name = quote_ident(&key.name);
         in_schema(schema, || {
@@ -57,8 +64,8 @@ pub fn replace_triggers(
         });
     }
 
-    for parent in parents {
-        catch_up::queue_recount(schema, &parent);
+    for (parent, columns) in recounts {
+        catch_up::queue_recount(schema, &parent, columns);
     }
 }
 

@@ -9,7 +9,7 @@ use super::own_changes::OwnChanges;
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::difference::{Deviation, Difference, compare};
 use crate::installer::compare::kind::ObjectKind;
-use crate::installer::registry::{ObjectOrigin, objects};
+use crate::installer::registry::{ObjectOrigin, installed, objects};
 use crate::pg::catalog::quote_ident;
 use crate::pg::query;
 use std::collections::HashSet;
@@ -23,10 +23,12 @@ SELECT relname::text FROM (
     WHERE n.nspname IN ($1, $1 || '_private') AND c.relname = ANY ($2) OFFSET 0) AS c
 WHERE (relkind = 'p' OR relkind = 'r' AND pg_relation_size(oid) > 256 * 1024)";
 
-/// `ChangeScope::default()` has no limits, and is used for an installation or repair.
 #[derive(Default)]
 pub struct ChangeScope {
     pub is_upgrade: bool,
+    /// True in an upgrade or a repair, as opposed to a first installation. Neither may overwrite
+    /// the imported values of a rollup column.
+    pub is_installed: bool,
     /// True if scans of large tables are postponed where possible, as in every upgrade from 0.3.0
     /// or later. A unique index or a NOT NULL is still added at once.
     pub avoids_scans: bool,
@@ -40,9 +42,18 @@ pub struct ChangeScope {
 }
 
 impl ChangeScope {
+    /// Returns the scope of an installation or repair, which preserves no change of the owner.
+    pub fn of_installation(schema: &str) -> ChangeScope {
+        ChangeScope {
+            is_installed: installed(schema).is_some_and(|module| !module.is_removed),
+            ..ChangeScope::default()
+        }
+    }
+
     pub fn of_upgrade(own: OwnChanges) -> ChangeScope {
         ChangeScope {
             is_upgrade: true,
+            is_installed: true,
             own,
             ..ChangeScope::default()
         }

@@ -17,11 +17,13 @@ use crate::installer::adoption::adopt::AdoptionState;
 use crate::installer::apply::change::{Goal, ModuleChange};
 use crate::installer::apply::install::{expected_definition, prepare};
 use crate::installer::compare::describe::{SchemaDescription, Touched, describe};
-use crate::installer::topics::definition::Module;
+use crate::installer::topics::definition::{Module, VERSION};
 use crate::installer::{compat, registry};
 use crate::pg::owner_rights::as_state_owner;
-use crate::state::module_run::RunOutcome;
+use crate::pg::transaction::subtransaction::{attempt, message, rethrow_if_locked};
+use crate::state::module_run::{ModuleRun, RunKind, RunOutcome};
 use crate::{engines, state};
+use pgrx::pg_sys::panic::CaughtError;
 use pgrx::pg_sys::{LOCKMODE, Oid};
 
 /// The planned upgrade of one schema, with the table locks that it needs.
@@ -43,6 +45,8 @@ impl Upgrade {
     /// Plans the upgrade without keeping a lock that blocks the application's reads or writes.
     pub fn plan(schema: &str) -> Upgrade {
         registry::lock(schema);
+        missing_consents::check(schema);
+
         let module = registry::require(schema).module;
         let parts = prepare(module, schema).unwrap_or_default();
         let expected = expected_definition(module, schema, parts);
@@ -74,8 +78,6 @@ impl Upgrade {
             },
             found,
         );
-
-        missing_consents::warn(schema);
 
         let locks = Locks::of(schema, &change);
         Upgrade {
@@ -152,17 +154,14 @@ impl Upgrade {
 }
 
 /// Returns the locks of all planned upgrades, followed by `of_engines`.
-pub fn all_locks<'a>(
-    upgrades: impl Iterator<Item = &'a Upgrade>,
-    of_engines: &'a [(Oid, LOCKMODE)],
-) -> Vec<(Oid, LOCKMODE)> {
-    let of_modules = upgrades.flat_map(|upgrade| &upgrade.locks);
+fn all_locks(upgrades: &[Upgrade], of_engines: &[(Oid, LOCKMODE)]) -> Vec<(Oid, LOCKMODE)> {
+    let of_modules = upgrades.iter().flat_map(|upgrade| &upgrade.locks);
     of_modules.chain(of_engines).copied().collect()
 }
 
 /// Returns the locks for upgrading the features on all tables, including the application's: for
 /// their migration steps, and for the triggers that this release adds or rewrites.
-pub fn engine_locks(is_before_0_5_0: bool) -> Vec<(Oid, LOCKMODE)> {
+fn engine_locks(is_before_0_5_0: bool) -> Vec<(Oid, LOCKMODE)> {
     let mut locks = later_trigger_locks(&engines::all());
     locks.extend(migration::locks_of_engines());
     if is_before_0_5_0 {
@@ -195,33 +194,89 @@ fn postpone_indexes(upgrades: &mut [Upgrade], locks: &[(Oid, LOCKMODE)]) -> Vec<
     indexes
 }
 
-/// Upgrades the features and every installed module. An error in any of them aborts the upgrade.
-pub fn upgrade() {
+/// What an error in the upgrade of one module does to the others.
+#[derive(Clone, Copy)]
+pub enum OnError {
+    /// The whole call fails, as `ALTER EXTENSION … UPDATE` must.
+    Abort,
+    /// That module stays unchanged, and its row of `migrate_modules()` has the message. A lock
+    /// timeout, deadlock or cancellation still ends the whole call.
+    SkipModule,
+}
+
+impl OnError {
+    fn attempt<T>(self, work: impl FnOnce() -> T) -> Result<T, String> {
+        match self {
+            OnError::Abort => Ok(work()),
+            OnError::SkipModule => {
+                attempt(work).map_err(|error| explain(&rethrow_if_locked(error)))
+            }
+        }
+    }
+}
+
+/// Returns the message of an error, and its hint on a second line.
+fn explain(error: &CaughtError) -> String {
+    let hint = match error {
+        CaughtError::PostgresError(report) | CaughtError::ErrorReport(report) => report.hint(),
+        CaughtError::RustPanic { .. } => None,
+    };
+    message(error)
+        + &hint
+            .map(|hint| format!("\nHINT: {hint}"))
+            .unwrap_or_default()
+}
+
+/// A row of `migrate_modules()`: the module, its schema, its versions before and after, and the
+/// message of an error.
+type UpgradeRow = (String, String, String, String, Option<String>);
+
+/// Upgrades the features and every installed module.
+pub fn upgrade(on_error: OnError) -> Vec<UpgradeRow> {
     let mut budget = LockBudget::of_caller();
     let is_before_0_5_0 = compat::is_before_0_5_0();
     let had_wider_defaults = !state::has_table("former_link");
     let had_optional_children = !is_before_0_5_0 && !state::has_table("waiting_erasure");
 
+    let mut upgrades = Vec::new();
+    let mut rows = Vec::new();
     as_state_owner(state::create);
-    let mut upgrades = as_state_owner(|| {
+    as_state_owner(|| {
         state::update_access();
         state::settings::remember();
-        registry::schemas()
-            .iter()
-            .map(|schema| Upgrade::plan(schema))
-            .collect::<Vec<_>>()
+        for schema in registry::schemas() {
+            match on_error.attempt(|| Upgrade::plan(&schema)) {
+                Ok(upgrade) => upgrades.push(upgrade),
+                Err(message) => rows.push(finish(&schema, || Err(message))),
+            }
+        }
     });
     old_sessions::warn();
 
+    // A postponed index is built outside its module's subtransaction, where an error could not be
+    // confined to that module.
     let of_engines = engine_locks(is_before_0_5_0);
-    let locks = all_locks(upgrades.iter(), &of_engines);
-    let indexes = as_state_owner(|| postpone_indexes(&mut upgrades, &locks));
-    budget.lock(&all_locks(upgrades.iter(), &of_engines));
+    let locks = all_locks(&upgrades, &of_engines);
+    let indexes = match on_error {
+        OnError::Abort => as_state_owner(|| postpone_indexes(&mut upgrades, &locks)),
+        OnError::SkipModule => Vec::new(),
+    };
+    budget.lock(&all_locks(&upgrades, &of_engines));
 
     budget.within(|| {
         migration::migrate_engines();
-        as_state_owner(|| upgrades.into_iter().for_each(Upgrade::run));
-        add_later_triggers(&engines::all());
+        as_state_owner(|| {
+            for upgrade in upgrades {
+                let schema = upgrade.schema.clone();
+                rows.push(finish(&schema, || on_error.attempt(|| upgrade.run())));
+            }
+        });
+
+        // `add_later_triggers` adds this release's new triggers to tables in any schema. Skip it if
+        // a module failed to upgrade, because that module must stay unchanged.
+        if rows.iter().all(|(.., failure)| failure.is_none()) {
+            add_later_triggers(&engines::all());
+        }
         if is_before_0_5_0 {
             compat::migrate_to_0_5_0();
         }
@@ -237,4 +292,31 @@ pub fn upgrade() {
     let late_locks = indexes.iter().flat_map(|of_module| &of_module.locks);
     budget.lock(&late_locks.copied().collect::<Vec<_>>());
     budget.within(|| as_state_owner(|| indexes.iter().for_each(LastIndexes::build)));
+
+    rows.sort_by(|(_, one, ..), (_, other, ..)| one.cmp(other));
+    rows
+}
+
+/// Calls `run`, which upgrades `schema` or returns an error's message, and records a failure in
+/// `community_state.module_run`.
+fn finish(schema: &str, run: impl FnOnce() -> Result<(), String>) -> UpgradeRow {
+    let registry::Installed {
+        module, version, ..
+    } = registry::require(schema);
+
+    let module_run = ModuleRun::start(schema, RunKind::Migration);
+    let failure = run().err();
+    let now = if let Some(message) = &failure {
+        module_run.end(RunOutcome::Failed(message));
+        version.clone()
+    } else {
+        VERSION.to_owned()
+    };
+    (
+        module.name.to_owned(),
+        schema.to_owned(),
+        version,
+        now,
+        failure,
+    )
 }

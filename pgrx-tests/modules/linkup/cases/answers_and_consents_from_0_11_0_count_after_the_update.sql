@@ -14,6 +14,8 @@ SELECT test.equal(test.contacts_of(801), '802 803 804', 'before the update');
 -- The hint of the warning is to record the consents.
 \set said `psql -qXAt -c BEGIN -c 'UPDATE linkup.users SET privacy_consent = true' -c 'ALTER EXTENSION community_core UPDATE' -c ROLLBACK 2>&1`
 SELECT test.holds(:'said' !~ 'ERROR|lack age_consent', :'said');
+-- The update is refused until the owner has cancelled his place.
+SELECT remove_from_linkups(test.id(804));
 \set said `psql -qXAt -c 'ALTER EXTENSION community_core UPDATE' 2>&1`
 SELECT test.equal(regexp_count(:'said', 'WARNING:  1 of the active users in linkup.users lack'), 1, :'said');
 \connect

@@ -3,7 +3,9 @@
 //! [`inspect`] finds and locks the tables, and [`recount`] corrects their wrong rows. [`validate`]
 //! does so in batches for a new rollup, and [`partition_rows`] handles an attached or detached
 //! partition. [`sample`] only checks a few rows, for `status()` and `counter_drift()`.
+//! [`imports`] marks the recounts in hints that could overwrite imported values.
 
+pub mod imports;
 pub mod inspect;
 pub mod partition_rows;
 pub mod recount;

@@ -113,7 +113,10 @@ impl PendingRollups {
 /// Corrects one batch of a parent table whose rollups an upgrade has changed. Returns the position
 /// for the next call, or `None` at the end. A position is JSON such as `[0,["1000"]]`: the index of
 /// a [`Group`] of rollups, and the last key.
-pub fn recount_batch(parent: &str, position: Option<&str>) -> Option<String> {
+///
+/// `columns` is empty in a step that a release before 0.13.0 has queued. Such a step corrects all
+/// rollups except those that may hold imported values.
+pub fn recount_batch(parent: &str, columns: &[&str], position: Option<&str>) -> Option<String> {
     let position = position.and_then(|text| serde_json::from_str(text).ok());
     let (wanted, after): (usize, Vec<String>) = position.unwrap_or_default();
 
@@ -121,7 +124,10 @@ pub fn recount_batch(parent: &str, position: Option<&str>) -> Option<String> {
     let mut end = None;
     inspect::each(
         inspect::of_caller(Some(find_table(parent)?)),
-        |_, _| true,
+        |_, rollup| match columns {
+            [] => !rollup.may_hold_imports(),
+            _ => columns.contains(&rollup.column.as_str()),
+        },
         |group| {
             if number == wanted {
                 child_triggers::before_recount(group.child_oid);
