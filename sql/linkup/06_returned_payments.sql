@@ -10,14 +10,16 @@ CREATE INDEX stripe_events_returned_idx ON stripe_events (received_at)
 CREATE OR REPLACE FUNCTION @private@.customer_of_event(event jsonb) RETURNS text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN coalesce(event #>> '{data,object,customer}', (
-        SELECT min(e.payload #>> '{data,object,customer}') FROM @schema@.stripe_events e
+    RETURN coalesce(event #>> '{data,object,customer}', event #>> '{data,previous_attributes,customer}', (
+        SELECT min(coalesce(e.payload #>> '{data,object,customer}', e.payload #>> '{data,previous_attributes,customer}'))
+        FROM @schema@.stripe_events e
         WHERE coalesce(e.payload #>> '{data,object,charge}', e.payload #>> '{data,object,id}')
-              IN (event #>> '{data,object,charge}', event #>> '{data,object,payment_intent}')));
+              IN (event #>> '{data,object,id}', event #>> '{data,object,charge}', event #>> '{data,object,payment_intent}',
+                  event #>> '{data,object,payment_method}')));
 END;
 $$;
 COMMENT ON FUNCTION @private@.customer_of_event(jsonb) IS
-    'Internal. Returns the customer of a Stripe event, or NULL. A dispute has none, so the stored events of its payment supply it. Stable.';
+    'Internal. Returns the customer of a Stripe event, or NULL. A detached card has it only in previous_attributes. A dispute or a review has none, so the stored events of its payment supply it. Stable.';
 
 CREATE OR REPLACE FUNCTION check_returned_payments()
 RETURNS TABLE (object text, level text, value numeric, unit text, detail text, hint text)

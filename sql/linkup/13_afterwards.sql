@@ -161,7 +161,7 @@ CREATE TABLE contact_exchanges (
         FOREIGN KEY (user_b_id) REFERENCES users (id) ON DELETE CASCADE
 );
 COMMENT ON TABLE contact_exchanges IS
-    'Exchanged contacts: one row per pair, in canonical order, as soon as both said yes.';
+    'Exchanged contacts: one row per pair, in canonical order, as soon as both said yes. The row stays after a no or a block, so it is no permission to reveal a number: ask users(exchange).';
 CREATE INDEX contact_exchanges_user_a_id_idx ON contact_exchanges (user_a_id);
 CREATE INDEX contact_exchanges_user_b_id_idx ON contact_exchanges (user_b_id);
 SELECT community_core.protect_columns('contact_exchanges',
@@ -267,8 +267,10 @@ DECLARE
     pair  CONSTANT uuid[] := (SELECT ARRAY[e.user_a_id, e.user_b_id] FROM @schema@.contact_exchanges e WHERE e.id = exchange.id);
     other CONSTANT uuid := (array_remove(pair, me))[1];
 BEGIN
-    -- The service reads what a user would read if it passes that user's claims.
-    IF (CASE WHEN me = ANY (pair) THEN @private@.objections('read', me, ARRAY[other]) = '{}' ELSE @schema@.is_service() END) THEN
+    -- The service reads what a user would read if it passes that user's claims. Otherwise the reader
+    -- is unknown, so both people must be allowed to read the contact.
+    IF (CASE WHEN me = ANY (pair) THEN @private@.objections('read', me, ARRAY[other]) = '{}'
+             WHEN @schema@.is_service() THEN @private@.objections('exchange', pair[1], pair[2:2]) = '{}' END) THEN
         RETURN QUERY SELECT s.* FROM @schema@.shown_user(other, '{id,first_name,last_name,phone_e164}') s;
     END IF;
 END;
@@ -277,7 +279,8 @@ COMMENT ON FUNCTION users(contact_exchanges) IS
 $$Returns the name and phone number of the other person of a contact exchange, to its two people.
 
 It returns no row after a block, while the latest answer of either person is no, while either lacks a consent other than `sms_consent`, or
-while the caller is suspended or under a hard hold.
+while the caller is suspended or under a hard hold. If the service passes the claims of neither person, it gets the user in `user_a_id`,
+and only while both may read the contact.
 Arguments:
 - exchange: A row of `contact_exchanges`.
 Errors: None.

@@ -88,7 +88,7 @@ Arguments:
 - action: The action, such as `viewed`.
 - target_type, target_id: The kind and the id of the action's object.
 - reason: The admin's reason.
-- payload: Further details, as JSON.
+- payload: Further details, as JSON. They and the reason can be erased only through `target_id` or the payload's key `user_id`.
 Errors: None.
 Example:
 -- As the service:

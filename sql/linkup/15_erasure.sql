@@ -55,11 +55,14 @@ CREATE OR REPLACE TRIGGER users_forget_phone_hash AFTER UPDATE OF phone_hash ON 
     FOR EACH ROW WHEN (NEW.state = 'deleted' AND NEW.phone_hash <> OLD.phone_hash)
     EXECUTE FUNCTION forget_phone_hash();
 
+-- A detached card keeps its former customer, so that later events of that card find the user.
 CREATE OR REPLACE FUNCTION without_person(payload jsonb) RETURNS jsonb
 LANGUAGE sql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
     SELECT pg_catalog.jsonb_build_object('created', payload -> 'created', 'data', pg_catalog.jsonb_build_object('object',
         (SELECT pg_catalog.jsonb_object_agg(o.key, o.value) FROM pg_catalog.jsonb_each(
-             CASE pg_catalog.jsonb_typeof(payload #> '{data,object}') WHEN 'object' THEN payload #> '{data,object}' END) o
+             CASE pg_catalog.jsonb_typeof(payload #> '{data,object}') WHEN 'object' THEN payload #> '{data,object}' END
+             || pg_catalog.jsonb_strip_nulls(pg_catalog.jsonb_build_object('customer',
+                    CASE WHEN payload #>> '{data,object,customer}' IS NULL THEN payload #> '{data,previous_attributes,customer}' END))) o
          WHERE o.key IN ('id', 'object', 'customer', 'subscription', 'status', 'currency', 'amount_total', 'amount_paid',
                          'amount_due', 'amount', 'total', 'current_period_end', 'cancel_at_period_end', 'cancel_at')
            AND pg_catalog.jsonb_typeof(o.value) IN ('string', 'number', 'boolean'))))
@@ -76,13 +79,17 @@ BEGIN
     IF EXISTS (SELECT FROM @private@.all_stripe_customers c JOIN @schema@.users u ON u.id = c.user_id
                WHERE c.stripe_customer_id IN (customer, NEW.payload #>> '{data,object,id}')
                  AND u.state = 'deleted') THEN
+        -- The review of a charge can arrive before the event that names the charge's customer.
+        UPDATE @schema@.stripe_events e SET payload = @schema@.without_person(e.payload)
+        WHERE coalesce(e.payload #>> '{data,object,charge}', e.payload #>> '{data,object,id}') = NEW.payload #>> '{data,object,id}'
+          AND e.payload #>> '{data,object,customer}' IS NULL AND e.payload <> @schema@.without_person(e.payload);
         NEW.payload := @schema@.without_person(NEW.payload);
     END IF;
     RETURN NEW;
 END;
 $$;
 COMMENT ON FUNCTION forget_customer() IS
-    'Trigger: stores an event of a deleted user without the person.';
+    'Trigger: stores an event of a deleted user without the person, and removes the person from earlier events of the same payment.';
 CREATE OR REPLACE TRIGGER stripe_events_forget_customer BEFORE INSERT ON stripe_events
     FOR EACH ROW EXECUTE FUNCTION forget_customer();
 

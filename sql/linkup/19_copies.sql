@@ -90,9 +90,9 @@ BEGIN
                        WHEN @schema@.has_any(e.payload, own::text[]) THEN @schema@.redacted(e.payload, names, keys)
                        ELSE @schema@.redacted(e.payload, '{}', keys) END
     WHERE e.user_id = person OR @schema@.has_any(e.payload, CASE WHEN e.user_id IS NULL THEN contacts ELSE keys END);
-    -- A dispute names no customer, and its evidence can have the person's name and postal address.
+    -- Disputes, reviews and other events name no customer, but can have the person's name, street and IP address.
     UPDATE @schema@.stripe_events e SET payload = @schema@.without_person(e.payload)
-    WHERE e.event_type LIKE 'charge.dispute.%' AND @private@.customer_of_event(e.payload) = ANY (keys);
+    WHERE e.payload #>> '{data,object,customer}' IS NULL AND @private@.customer_of_event(e.payload) = ANY (keys);
     UPDATE @schema@.stripe_events e
     SET payload = CASE WHEN EXISTS (SELECT FROM @private@.all_stripe_customers c
                                     WHERE c.stripe_customer_id IN (e.payload #>> '{data,object,customer}', e.payload #>> '{data,object,id}')
