@@ -116,7 +116,7 @@ $$;
 COMMENT ON FUNCTION refunds_due() IS
 $$Returns the reported payments that must be refunded, the longest waiting first.
 
-Refund each at the provider, then call `report_refund`.
+Refund what is left of each at the provider, then call `report_refund`. `amount` is the whole price, also after a partial refund.
 Errors:
 - 55000: The owner has yet to confirm the rows of an adopted table.
 Example:
@@ -140,26 +140,31 @@ BEGIN
     UNION ALL
     SELECT payment_id, 'ticket', t.id, t.price, t.currency FROM @schema@.event_tickets t WHERE t.payment_id = payment_id
     ON CONFLICT DO NOTHING;
+    -- If this refund has failed or this chargeback was won, the server has reset the status. A late report must not undo that.
     UPDATE @schema@.reported_payments r
-    SET status = 'refunded', refund_id = coalesce(refund_id, r.refund_id), refund_fee = coalesce(fee_amount, r.refund_fee)
+    SET status = CASE WHEN r.refund_id = coalesce(refund_id, r.refund_id) THEN r.status ELSE 'refunded' END,
+        refund_id = coalesce(refund_id, r.refund_id), refund_fee = coalesce(fee_amount, r.refund_fee)
     WHERE r.payment_id = payment_id RETURNING r.* INTO payment;
     IF NOT FOUND THEN
         RAISE EXCEPTION 'payment % was not reported', payment_id
             USING ERRCODE = 'check_violation', HINT = 'Report it first, with report_ticket_payment or report_bounty_payment.';
-    ELSIF bounty.status IN ('funded', 'disputed') THEN
+    ELSIF payment.status = 'refunded' AND bounty.status IN ('funded', 'disputed') THEN
         PERFORM @schema@.enter_transaction(bounty, 'refunded', NULL, 'sponsor', 'refund:' || bounty.id);
     END IF;
     RETURN payment;
 END;
 $$;
 COMMENT ON FUNCTION report_refund(text, text, numeric) IS
-$$Records the refund or chargeback of the payment for a ticket or bounty, and returns the payment.
+$$Records the full refund or the chargeback of the payment for a ticket or bounty, and returns the payment.
 
 It knows the payments that were reported, and those given to `pay_ticket` or `fund_bounty`.
-The payment leaves `refunds_due`. Call the function again when the fee arrives.
+The payment leaves `refunds_due`. Call the function again when the fee arrives. A call for the `refund_id` that is already stored changes
+only the fee, so a late report does not undo the `status` that you set after a failed refund or a won chargeback.
 
-A funded or disputed bounty becomes `refunded`. The payout of a released one is no longer claimed. The call cancels no ticket, because a
-refund can be partial. `status()` names such a ticket, and a payout that has already left, until you set the payment's `reason`.
+Do not report a partial refund, because `refunds_due` would then omit the rest. Report the refund that returns what is left.
+
+A funded or disputed bounty becomes `refunded`. The payout of a released one is no longer claimed. The call cancels no ticket.
+`status()` reports a ticket that is still booked, and a payout that has already left, until you set the payment's `reason`.
 Arguments:
 - payment_id: The provider's id of the payment.
 - refund_id: The provider's id of the refund. NULL keeps the stored value.
@@ -177,7 +182,7 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     SELECT $name$@schema@.reported_payments$name$, 'warn', count(*)::numeric, 'rows',
            format('%s must go back, the oldest for %s seconds', count(*), extract(epoch FROM now() - min(due.updated_at))::bigint),
            $name$SELECT * FROM @schema@.refunds_due()$name$
-               || @private@.sql_comment('Refund each of these payments at the provider, then call report_refund.')
+               || @private@.sql_comment('Refund what is left of each payment at the provider, then call report_refund. Pass it only full refunds and chargebacks.')
     FROM (SELECT r.updated_at FROM @schema@.reported_payments r WHERE r.status = 'refund_due' ORDER BY r.updated_at LIMIT 1000) AS due
     HAVING count(*) > 0;
 $$;

@@ -12,8 +12,12 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     SELECT bought.object, 'warn', 1::numeric, 'rows', format('payment %s has gone back, but %s', r.payment_id, bought.fault), bought.hint
     FROM @schema@.reported_payments r CROSS JOIN LATERAL (
         SELECT $name$@schema@.event_tickets $name$ || t.id,
-               'its ticket is still booked; to keep the ticket, set the reason in reported_payments',
+               'its ticket is still booked; to keep the ticket after a full refund, set the reason in reported_payments',
                format('SELECT %s(%L)', $name$@schema@.cancel_ticket$name$, t.id)
+                   || @private@.sql_comment('Pass only full refunds and chargebacks to report_refund.')
+                   || @private@.sql_comment(format(
+                          'instead, if the refund was partial or the chargeback was won: UPDATE %s SET status = ''booked'' WHERE payment_id = %L;',
+                          $name$@schema@.reported_payments$name$, r.payment_id))
         FROM @schema@.event_tickets t
         WHERE t.payment_id = r.payment_id AND t.status = 'booked' AND NOT t.attended AND t.event_end_at > now()
           AND (SELECT e.status FROM @schema@.events e WHERE e.id = t.event_id) = 'published'

@@ -33,12 +33,14 @@ BEGIN
     ELSIF TG_ARGV[0] = 'submission' THEN
         SELECT w.space_id INTO space FROM @schema@.assignments a JOIN @schema@.workshops w ON w.id = a.workshop_id
         WHERE a.id = NEW.assignment_id;
+    ELSIF TG_ARGV[0] = 'post_version' THEN
+        SELECT p.space_id INTO space FROM @schema@.posts p WHERE p.id = OLD.post_id;
     ELSE
         space := entity ->> 'space_id';
     END IF;
     INSERT INTO @schema@.audit_logs (space_id, actor_id, actor_role, entity_type, entity_id, action, metadata)
     VALUES (space, auth.uid(), @schema@.actor_role(space), TG_ARGV[0],
-            (entity ->> CASE TG_ARGV[0] WHEN 'post_tag' THEN 'post_id' WHEN 'question' THEN 'post_id'
+            (entity ->> CASE TG_ARGV[0] WHEN 'post_tag' THEN 'post_id' WHEN 'question' THEN 'post_id' WHEN 'post_version' THEN 'post_id'
                                         WHEN 'session_link' THEN 'session_id' WHEN 'event_access' THEN 'event_id' ELSE 'id' END)::uuid,
             lower(TG_OP), change);
 
@@ -62,6 +64,11 @@ CREATE OR REPLACE TRIGGER posts_record_staff_change
     FOR EACH ROW WHEN ((NEW.author_id = auth.uid()) IS NOT TRUE
                        AND (pg_trigger_depth() = 0 OR NEW.template_id IS NOT DISTINCT FROM OLD.template_id))
     EXECUTE FUNCTION @private@.record_staff_change('post', 'title', 'body', 'content');
+CREATE OR REPLACE TRIGGER post_versions_record_staff_change
+    AFTER DELETE ON post_versions
+    FOR EACH ROW WHEN (pg_trigger_depth() = 0)
+    EXECUTE FUNCTION @private@.record_staff_change(
+        'post_version', 'content', 'metadata', 'created_by');
 CREATE OR REPLACE TRIGGER answers_record_staff_change
     AFTER UPDATE OF body ON answers
     FOR EACH ROW WHEN ((NEW.author_id = auth.uid()) IS NOT TRUE)

@@ -1,5 +1,5 @@
--- Versions of posts. Each change of the content adds a version, numbered without gaps. A version is
--- deleted only with its post.
+-- Versions of posts. Each change of the content adds a version, with the next number. A version is
+-- deleted with its post, or by the server.
 
 CREATE TABLE post_versions (
     id             uuid        NOT NULL DEFAULT uuid_v7(),
@@ -18,8 +18,8 @@ CREATE TABLE post_versions (
     CONSTRAINT post_versions_version_number_check CHECK (version_number > 0)
 );
 COMMENT ON TABLE post_versions IS
-    'Every version of every post, including the present one. People who see the post read them; a trigger writes them.';
-COMMENT ON COLUMN post_versions.version_number IS 'From 1, without gaps.';
+    'Every version of every post, including the present one. People who see the post read them; a trigger writes them. The server can delete an earlier version.';
+COMMENT ON COLUMN post_versions.version_number IS 'From 1. A version that the server has deleted leaves a gap.';
 COMMENT ON COLUMN post_versions.content IS 'The value of posts.content in this version.';
 COMMENT ON COLUMN post_versions.metadata IS
     'The other columns: {"title": …, "body": …, "template_id": …}.';
@@ -67,10 +67,20 @@ CREATE OR REPLACE TRIGGER posts_record_version
 -- A version is deleted with its post. If its author's account is deleted, the version loses the
 -- author and the author's personal data. Nothing else changes it. Both are done by triggers with
 -- the owner's rights, which a client's triggers lack.
+--
+-- The server can also delete an earlier version, such as one with an address that a moderator has
+-- edited out. The present version stays, so that no number is used twice.
 CREATE OR REPLACE FUNCTION refuse_change_of_version() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    IF pg_trigger_depth() > 1
+    IF TG_OP = 'DELETE' AND pg_trigger_depth() = 1 AND community_core.is_service() THEN
+        PERFORM FROM @schema@.post_versions v WHERE v.post_id = OLD.post_id AND v.version_number > OLD.version_number;
+        IF FOUND THEN
+            RETURN OLD;
+        END IF;
+        RAISE EXCEPTION 'version % of post % is the present one, and cannot be deleted', OLD.version_number, OLD.post_id
+            USING ERRCODE = 'insufficient_privilege', HINT = 'Edit the post first: that makes a new version.';
+    ELSIF pg_trigger_depth() > 1
        AND pg_has_role(current_user, (SELECT c.relowner FROM pg_class c WHERE c.oid = TG_RELID), 'USAGE') THEN
         IF TG_OP = 'DELETE' THEN
             IF NOT EXISTS (SELECT FROM @schema@.posts p WHERE p.id = OLD.post_id) THEN
@@ -86,7 +96,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION refuse_change_of_version() IS
-    'Trigger: a version is never changed, and deleted only with its post.';
+    'Trigger: a version is never changed. It is deleted with its post, or by the server if a later one exists.';
 CREATE OR REPLACE TRIGGER post_versions_refuse_change
     BEFORE UPDATE OR DELETE ON post_versions FOR EACH ROW
     EXECUTE FUNCTION refuse_change_of_version();

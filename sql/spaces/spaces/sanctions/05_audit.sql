@@ -178,7 +178,7 @@ Arguments:
 - action: The action, in at most 60 characters.
 - entity_type, entity_id: The kind and the id of the action's object.
 - space_id: The space. NULL means the whole site.
-- details: The reason and other details, as JSON.
+- details: The reason and other details, as JSON. They can be erased only through `entity_id`, so pass one if they are personal.
 Errors:
 - 23514: The action is blank, or the action, `entity_type` or `details` is too large, or `details` has the reserved key `edited_author_id`.
 - 42501: The caller is neither staff nor a moderator of the space.
