@@ -244,6 +244,7 @@ $$;
 COMMENT ON FUNCTION close_organization(text) IS
 $$Deletes the caller's current organization with all its data, except for the audit log.
 
+The log keeps the values of its customers, sales and activities until the database's owner erases them with `erase_audit_record`.
 The service can close any organization.
 Arguments:
 - slug: The organization's slug, which guards against closing the wrong one.

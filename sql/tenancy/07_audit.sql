@@ -58,8 +58,8 @@ CREATE OR REPLACE TRIGGER audit_logs_refuse_direct_entry
 SELECT community_core.create_audit_log('@schema@.audit_logs', chain_by => '{organization_id}',
                                        erasable => '{user_id,old_data,new_data}');
 SELECT community_core.audit_changes('@schema@.customers', '@schema@.audit_logs', erasable => true);
-SELECT community_core.audit_changes('@schema@.revenue', '@schema@.audit_logs');
-SELECT community_core.audit_changes('@schema@.activities', '@schema@.audit_logs');
+SELECT community_core.audit_changes('@schema@.revenue', '@schema@.audit_logs', erasable => true);
+SELECT community_core.audit_changes('@schema@.activities', '@schema@.audit_logs', erasable => true);
 
 -- Each organization has its own chain in the log. A TRUNCATE trigger cannot see which organizations
 -- lost rows, so it could not record the change.
