@@ -1,4 +1,5 @@
 //! Data opens whole: the database of each stored release reaches this version, by an update and by a restore.
+//! No cell changes without a reason in `expected_changes.txt`.
 
 use super::upgrade::{definitions, queries_of_rows, rows};
 use crate::claims::support::client::run;
@@ -6,6 +7,7 @@ use crate::claims::support::cluster::{Cluster, Database};
 use crate::claims::support::long::chosen_releases;
 use crate::claims::support::populated::{ADDITIONS, assert_same, faults, live_on, texts};
 use crate::claims::support::stored::{FOLDER, not_updated, restored};
+use postgres::Client;
 
 /// Only a new installation gets these policies, and only since 0.3.0.
 const WITHOUT_DEFAULTS: &str = "
@@ -13,6 +15,21 @@ const WITHOUT_DEFAULTS: &str = "
     WHERE table_name ~ '[.](notifications|organization_invitations|resource_downloads)$'";
 
 const MIGRATE: &str = "SELECT error FROM community_core.migrate_modules() WHERE error IS NOT NULL";
+
+/// The customers of `imported.sql`, whose `last_purchase_date` differs from a recount.
+const IMPORTED: &str = "SELECT id::text FROM tenancy.customers WHERE name LIKE 'Imported %'";
+
+/// Returns the changes since `cells.sql` ran that `expected_changes.txt` does not list.
+fn unexpected_changes(client: &mut Client) -> Vec<String> {
+    let lines = include_str!("expected_changes.txt").lines();
+    let patterns: Vec<_> = lines
+        .filter(|line| !line.is_empty() && !line.starts_with('#'))
+        .collect();
+    let query = "SELECT change FROM pg_temp.changed_cells() AS change WHERE change !~ $1";
+    let expected = format!("^({})$", patterns.join("|"));
+    let changes = client.query(query, &[&expected]).expect(query);
+    changes.iter().map(|row| row.get(0)).collect()
+}
 
 fn versions() -> Vec<String> {
     let files = std::fs::read_dir(FOLDER)
@@ -37,6 +54,13 @@ fn versions() -> Vec<String> {
 fn assert_opens_whole(version: &str, database: &Database, upgrade: &str) {
     let mut client = database.connect();
     live_on(&mut client);
+    if texts(&mut client, IMPORTED).is_empty() {
+        run(&mut client, include_str!("imported.sql"));
+    }
+    run(&mut client, include_str!("aged.sql"));
+    run(&mut client, "CALL community_core.apply_retention()");
+    run(&mut client, include_str!("cells.sql"));
+
     let queries = queries_of_rows(&mut client);
     let before = rows(&mut client, &queries);
     assert!(before.len() > 100, "the modules are there: {before:?}");
@@ -61,9 +85,20 @@ fn assert_opens_whole(version: &str, database: &Database, upgrade: &str) {
         &definitions(&mut database.connect()),
     );
 
+    for procedure in ["catch_up", "maintain", "maintain"] {
+        run(&mut client, &format!("CALL community_core.{procedure}()"));
+    }
+    assert_eq!(unexpected_changes(&mut client), [""; 0], "{version}");
+
+    let imported = texts(&mut client, IMPORTED);
+    let is_imported_date = |fault: &String| {
+        fault.contains(",last_purchase_date,") && imported.iter().any(|id| fault.contains(id))
+    };
     let old_checkpoint = "SELECT f::text FROM public.kept_checkpoint k, community_core.verify_audit(checkpoint => k.checkpoint) f";
     for _ in 0..2 {
-        assert_eq!(faults(&mut client), [""; 0]);
+        let mut found = faults(&mut client);
+        found.retain(|fault| !is_imported_date(fault));
+        assert_eq!(found, [""; 0]);
         assert_eq!(texts(&mut client, old_checkpoint), [""; 0]);
         live_on(&mut client);
     }

@@ -265,6 +265,7 @@ INSERT INTO guild.guests SELECT n, 19 + n, true FROM generate_series(1, 20) AS n
 -- A founder who has deleted her profile.
 DELETE FROM founders.community_profiles WHERE user_id = '00000000-0000-4000-8000-000000000002';
 
+\ir imported.sql
 \ir adopted.sql
 
 DO $$
