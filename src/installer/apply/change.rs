@@ -184,7 +184,13 @@ impl ModuleChange {
                     .iter()
                     .any(|key| key.kind == ObjectKind::Trigger)
             {
-                rollup_triggers::replace_triggers(schema, &self, &describe_now(), scope);
+                rollup_triggers::replace_triggers(
+                    schema,
+                    &self.ours,
+                    &self.found,
+                    &describe_now(),
+                    scope,
+                );
             }
             scope.own.restore_kept(schema, &self.ours, describe_now);
         }

@@ -6,7 +6,6 @@ use super::catch_up;
 use super::scope::ChangeScope;
 use crate::attachment::trigger_text::TriggerText;
 use crate::engines::rollup::spec::{CHILD, PARENT};
-use crate::installer::apply::change::ModuleChange;
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::rollup_list;
@@ -20,15 +19,18 @@ use std::collections::{BTreeMap, BTreeSet};
 ///
 /// An existing column that becomes a rollup is not recounted. It may hold values that no child row
 /// explains, such as the `last_purchase_date` of a customer who was imported without sales.
+///
+/// `before` describes the schema before the module's statements ran, and `found` afterwards.
 pub fn replace_triggers(
     schema: &str,
-    change: &ModuleChange,
+    expected: &SchemaDescription,
+    before: &SchemaDescription,
     found: &SchemaDescription,
     scope: &ChangeScope,
 ) {
     let recorded = std::cell::LazyCell::new(|| objects(schema, ObjectOrigin::Module));
     let mut recounts = BTreeMap::<String, BTreeSet<String>>::new();
-    for difference in scope.differences(&change.ours, found) {
+    for difference in scope.differences(expected, found) {
         let key = &difference.key;
         let wanted = difference.expected.unwrap_or_default();
         let Some(wanted) = TriggerText::parse(&wanted).filter(|call| {
@@ -50,7 +52,7 @@ pub fn replace_triggers(
             let is_changed = known
                 .iter()
                 .any(|old| old.has_column_of(&new) && *old != new);
-            if is_changed || change.found.get(&column).is_none() {
+            if is_changed || before.get(&column).is_none() {
                 recounts.entry(new.parent).or_default().insert(new.column);
             }
         }
