@@ -88,7 +88,6 @@ fn warn_of_fewer_personal_columns(link: &Link) {
 /// Warns about the columns that erased until release 0.10.0, because a nullable key such as
 /// `forums.last_post_id` made a default child. These include descendants such as `rules.forum_id`.
 pub fn warn_of_lost_children() {
-    warn_of_dropped_guesses();
     if defaults::declared().is_empty() {
         return;
     }

@@ -286,6 +286,7 @@ pub fn upgrade(on_error: OnError) -> Vec<UpgradeRow> {
         if had_optional_children {
             engines::person::compat::warn_of_lost_children();
         }
+        engines::person::compat::warn_of_dropped_guesses();
         lost_rules::store_missing_rules(&engines::all());
     });
 
