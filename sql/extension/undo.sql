@@ -19,12 +19,12 @@ $$;
 COMMENT ON FUNCTION revert_changes(regclass, text, text, boolean, text[]) IS
 $$Reverts a request or a transaction, keeps all later changes, and reports what stays.
 
-It decides each value alone, and each key of a `jsonb` object. A column that ends in `id` stays together with the columns that
-begin with the same word. An UPDATE omits only the columns of a constraint that it would violate. A restored row gets NULL for
+It decides each value alone, and each key of a `jsonb` object. An id stays together with its type column, its content type, and
+copies such as `author_name`. An UPDATE omits only the columns of a constraint that it would violate. A restored row gets NULL for
 a missing parent only under ON DELETE SET NULL. If a row is not removed or not restored, neither are its children.
-A column without a foreign key counts as one if its name or its type column suggests a table, the log shows that the reference
+A column without a foreign key counts as one if the personal data map declares it, or its name or type column suggests a table, the log shows that the reference
 was written or its parent deleted since the request began, and the log's option `ignore_references` does not list it.
-A warning reports each such column that makes something stay.
+One warning lists the undeclared columns that make something stay.
 A partial revert raises a warning. Privileges, rollups, bookkeeping columns and the other warnings are as in `undo_transaction`.
 
 Arguments:
@@ -36,7 +36,8 @@ Arguments:
   transactions are reverted as one request. Pass either `entry` or `context`.
 - context: A value of `community_core.audit_context`. Its transactions are reverted in all tables of the log, newest first.
 - dry_run: If true, the call writes, rolls back, and returns the same result as a real call. It needs no confirmation.
-  If nothing is left to revert, it raises the real call's error as a warning.
+  If nothing is left to revert, it raises the real call's error as a warning. It also checks deferred constraints, and raises
+  the error with which the commit would fail.
 - confirm: Must contain each value of the result's column `confirm_with`. An item that is not needed is ignored.
   An item such as `set null pages.updated_by_id` treats that key as ON DELETE SET NULL, also in a dry run.
 
@@ -87,6 +88,9 @@ A warning counts the excluded rows. Other warnings report columns that may not b
 reference a restored row, secrets that remain unchanged in updated rows, and other logs with entries of the transaction.
 It also warns if it keeps matches that the transaction created, or reverts a person's own change to a column that their consent reads.
 Further warnings report a restored `oid`, whose large object may be gone, and a tree that was already inconsistent.
+An undo does not repeat data migrations, so it warns about added columns that get their initial value, and about dropped columns
+that the transaction had changed. It also warns if a trigger sets a column such as `paid_at`, and if a later transaction wrote
+the same values again.
 
 Arguments:
 - target: An audited table. The caller needs SELECT on its log, and the privileges for each write on each table.

@@ -7,7 +7,7 @@ use super::utf8;
 use pgrx::PgSqlErrorCode::{
     ERRCODE_EXCLUSION_VIOLATION, ERRCODE_FOREIGN_KEY_VIOLATION, ERRCODE_UNIQUE_VIOLATION,
 };
-use pgrx::pg_sys::{ErrorContextCallback, panic::ErrorReport};
+use pgrx::pg_sys::ErrorContextCallback;
 use pgrx::{pg_guard, pg_sys};
 use std::ffi::{c_char, c_int, c_void};
 
@@ -19,7 +19,7 @@ unsafe extern "C-unwind" {
 
 /// Texts in the encoding of the database.
 struct ViolationAdvice {
-    detail: *const c_char,
+    detail: Option<*const c_char>,
     hint: *const c_char,
 }
 
@@ -34,11 +34,11 @@ impl Drop for PreviousCallback {
 }
 
 /// Runs `work`. If it violates a foreign key, a unique index or an exclusion constraint, the error
-/// gets the DETAIL of `report` below its own, and the hint of `report` unless it has one.
-pub fn with_advice<T>(report: &ErrorReport, work: impl FnOnce() -> T) -> T {
+/// gets any `detail` below its own, and the `hint` unless it has one.
+pub fn with_advice<T>(detail: Option<&str>, hint: &str, work: impl FnOnce() -> T) -> T {
     let mut advice = ViolationAdvice {
-        detail: utf8::to_server(report.detail().unwrap_or_default()),
-        hint: utf8::to_server(report.hint().unwrap_or_default()),
+        detail: detail.map(|text| utf8::to_server(text) as _),
+        hint: utf8::to_server(hint),
     };
     let mut callback = ErrorContextCallback {
         // SAFETY: reads a variable of this backend.
@@ -72,10 +72,12 @@ unsafe extern "C-unwind" fn add_advice(advice: *mut c_void) {
         let error = pg_sys::CopyErrorData();
         pg_sys::MemoryContextSwitchTo(memory);
 
-        if (*error).detail.is_null() {
-            errdetail_internal(c"%s".as_ptr(), advice.detail);
-        } else {
-            errdetail_internal(c"%s\n%s".as_ptr(), (*error).detail, advice.detail);
+        if let Some(detail) = advice.detail {
+            if (*error).detail.is_null() {
+                errdetail_internal(c"%s".as_ptr(), detail);
+            } else {
+                errdetail_internal(c"%s\n%s".as_ptr(), (*error).detail, detail);
+            }
         }
         if (*error).hint.is_null() {
             errhint(c"%s".as_ptr(), advice.hint);

@@ -23,7 +23,7 @@ use super::revert::overview::RequestOverview;
 use super::revert::repeated_changes::WrittenRows;
 use super::revert::target_rule;
 use super::transaction::{GroupedEntries, Undo};
-use super::writing::writer::{self, UndoWriter};
+use super::writing::writer::{self, UNDO_CONTEXT, UndoWriter};
 use super::{assumed, guards};
 use crate::engines::audit::Source;
 use crate::engines::audit::layout::EntryLayout;
@@ -112,22 +112,26 @@ impl<'a> SelectedTransactions<'a> {
         let is_revert = request.mode == UndoMode::Revert;
         let (layout, entry_ids, context) = match request.selection {
             UndoSelection::Entry(entry) => {
-                let context = format!("undo of entry {entry}");
+                let context = format!("{UNDO_CONTEXT} entry {entry}");
                 (layout_of(request), vec![entry.to_owned()], context)
             }
             UndoSelection::Entries(list) => {
                 let layout = layout_of(request);
                 let entry_ids = entry_list::last_entries(&layout, list);
                 let context = match &entry_ids[..] {
-                    [last, .., first] => format!("undo of entries {first} to {last}"),
-                    single => format!("undo of entry {}", single.concat()),
+                    [last, .., first] => format!("{UNDO_CONTEXT} entries {first} to {last}"),
+                    single => format!("{UNDO_CONTEXT} entry {}", single.concat()),
                 };
                 (layout, entry_ids, context)
             }
             UndoSelection::Context(context) => {
                 let layout = layout_with_context(request.target);
                 let entry_ids = entries::of_context(&layout, context);
-                (layout, entry_ids, format!("undo of context {context}"))
+                (
+                    layout,
+                    entry_ids,
+                    format!("{UNDO_CONTEXT} context {context}"),
+                )
             }
         };
 
@@ -211,6 +215,7 @@ impl<'a> SelectedTransactions<'a> {
         }
 
         let result = attempt.finish(writer);
+        writer.sent.warn_of_migrations();
         if !staying.needs_repeat && !used_ids.is_empty() {
             used_entries::lock(layout, &used_ids);
             arguments.waiting.known.refuse_new_waits(layout, &used_ids);
@@ -303,10 +308,7 @@ impl UndoAttempt<'_> {
         }
         self.consents.extend(consents.changes(writer, undo.time));
         self.activity.add_undone(&undo.transaction, undo.time);
-
-        if arguments.mode == UndoMode::Revert {
-            self.written.add(writer);
-        }
+        self.written.add(writer);
 
         undo.warn(writer);
         let written = order.into_iter().map(|index| &writer.writes[index]);
@@ -330,6 +332,7 @@ impl UndoAttempt<'_> {
             let needed = self.review(writer);
             confirmations::require(needed, request, arguments);
             self.decisions.warn(&writer.sent);
+            self.written.review(&self.activity, None, &writer.sent);
             return UndoResult {
                 rows: self.decisions.rows,
                 ..UndoResult::default()
@@ -344,8 +347,8 @@ impl UndoAttempt<'_> {
         }
         // This comes after the review, so that a withdrawn consent is reported as such.
         if !self.decisions.staying.needs_repeat {
-            self.written
-                .leave_repeated_changes(&self.activity, self.decisions.staying);
+            let staying = Some(&mut *self.decisions.staying);
+            self.written.review(&self.activity, staying, &writer.sent);
         }
         if self.decisions.staying.needs_repeat {
             return UndoResult::default();

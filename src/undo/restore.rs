@@ -14,15 +14,16 @@ use super::planning::comparison::has_value;
 use super::planning::target::{UndoTarget, WritePurpose};
 use super::planning::write::{self, UndoWrite};
 use super::reading::packed_row::PackedRow;
-use super::reading::{entries, used_entries, waiting_entries};
+use super::reading::{entries, log_tables, used_entries, waiting_entries};
 use super::writing::bookkeeping::{self, next_bookkeeping_values};
 use super::writing::writer::{self, UndoWriter};
 use super::{guards, warnings};
 use crate::attachment::feature::DerivedData;
+use crate::engines::audit::entry::LogEntry;
 use crate::engines::audit::images::ImageColumn;
 use crate::engines::audit::version::{self, RowVersion};
 use crate::engines::audit::{
-    AuditedRow, ENTRY_SETTINGS, HistoryReader, has_pseudonym, spelling, table_name,
+    AuditedRow, ENTRY_SETTINGS, HistoryReader, Log, has_pseudonym, spelling, table_name,
 };
 use crate::error::{self, undo as errors};
 use crate::pg::catalog;
@@ -102,6 +103,7 @@ pub fn restore(request: &RestoreRequest) -> String {
         let mut conversions = version.conversions.clone();
         conversions.retain(|name, _| !overrides.has(name));
         target.set_conversions(conversions);
+        target.fills = PackedRow::from_iter(&version.fills);
         let values = known_values(&target, &key, &version, &overrides, live.as_ref());
         writer.writes.extend(match &live {
             Some(live) => update(&target, live, &values, &overrides),
@@ -123,12 +125,40 @@ pub fn restore(request: &RestoreRequest) -> String {
         }
         let row = readable_row(target, &key);
 
-        let changes = audited_row.changes().into_iter();
-        let used_ids: Vec<_> = changes.map(|entry| entry.id).collect();
+        let changes = audited_row.changes();
+        warn_of_migrations(&writer, &layout.log, request, &changes);
+        let used_ids: Vec<_> = changes.into_iter().map(|entry| entry.id).collect();
         used_entries::lock(&audited_row.reader.layout, &used_ids);
         waits.refuse_new_waits(&layout, &used_ids);
         row
     })
+}
+
+/// Warns about the added columns that got a guessed value, and about the dropped columns that the
+/// row's `changes` after the restored version have changed.
+fn warn_of_migrations(
+    writer: &UndoWriter,
+    log: &Log,
+    request: &RestoreRequest,
+    changes: &[LogEntry],
+) {
+    let tables = log_tables::all(log);
+    let table = tables.iter().find(|one| one.includes(request.table));
+    let named = changes.iter().find(|one| one.id == request.entry);
+    if let (Some(table), Some(named)) = (table, named) {
+        let is_reverted = request.side == RowSide::Old || named.new.is_none();
+        for change in changes {
+            if change.moment > named.moment || is_reverted && change.id == named.id {
+                let images = [&change.old, &change.new];
+                let images = images.map(|image| image.as_ref().map(PackedRow::from_iter));
+                let images = images.each_ref().map(Option::as_ref);
+                let moment = change.moment.unwrap_or(i64::MAX);
+                let target = &writer.targets[0];
+                warnings::of_dropped_columns(&writer.sent, target, table, images, moment);
+            }
+        }
+    }
+    writer.sent.warn_of_migrations();
 }
 
 /// Writes the row, and raises an error if that restores a consent or breaks a tree. A caller who
@@ -312,11 +342,8 @@ fn insert(
     overrides: &PackedRow,
 ) -> UndoWrite {
     let stamps = next_bookkeeping_values(target, &PackedRow::from_iter(&version.latest));
-    let wanted = write::with_missing_values(
-        target,
-        values.with(&stamps).with(overrides),
-        &PackedRow::from_iter(&version.fills),
-    );
+    let row = values.with(&stamps).with(overrides);
+    let wanted = write::with_missing_values(target, row, &target.fills);
     UndoWrite::new(0, target, PackedRow::default(), wanted)
 }
 

@@ -14,7 +14,7 @@ use super::reading::entry_cache::EntryCache;
 use super::reading::later_entries::LaterEntries;
 use super::reading::packed_row::PackedRow;
 use super::reading::{already_undone, log_tables};
-use super::writing::writer::UndoWriter;
+use super::writing::writer::{TimesByTable, UndoWriter};
 use super::{guards, warnings};
 use crate::attachment::feature::DerivedData;
 use crate::engines::audit::entry::EntryOrigin;
@@ -24,6 +24,7 @@ use crate::engines::audit::{Operation, table_name};
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::query::{self, Snapshot};
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::pg::transaction::{key_lock, table_lock};
 use pgrx::pg_sys;
 use rustc_hash::FxBuildHasher;
@@ -205,7 +206,8 @@ impl<'a> Undo<'a> {
             }
         }
 
-        let truncated = self.latest_without_key(Operation::Truncate);
+        let search = || self.latest_without_key(Operation::Truncate, None);
+        let truncations = writer.truncations.get_or_insert_with(search).clone();
         let mut planned_tables = Vec::new();
         for (index, mut entries) in entries {
             let table = &self.tables[index];
@@ -218,7 +220,7 @@ impl<'a> Undo<'a> {
 
             let moments = || entries.iter().map(|entry| entry.moment);
             let [first, last] = [moments().min(), moments().max()].map(Option::flatten);
-            if truncated.get(&index) >= Some(&first) {
+            if truncations.get(&table.oid) >= Some(&first) {
                 error::raise(errors::refused_table(
                     &target.name,
                     "a TRUNCATE removed its rows",
@@ -233,13 +235,16 @@ impl<'a> Undo<'a> {
             }
 
             target.set_conversions(table.timeline().conversions_since(first));
+            target.fills = table.fills_since(first).project(&target.audited());
             target.last_change = last;
             target.set_keep_later(&arguments.keep_later);
             target.keeps_rows = arguments.keep_rows.contains(&target.table.name);
             target.keeps_deletions =
                 !target.keeps_rows && arguments.keep_deleted.contains(&target.table.name);
             if arguments.mode == UndoMode::Revert {
-                target.set_reverted();
+                let keys = writer.assumed_keys.iter();
+                let own = keys.filter(|key| key.constraint.table == table.oid);
+                target.set_reverted(own.map(|key| key.child_columns.clone()).collect());
             }
             let erased = plan::take_erased(
                 &target,
@@ -289,10 +294,16 @@ impl<'a> Undo<'a> {
             // has had an INSERT since, and contains a row equal to a deleted one. Under REPEATABLE
             // READ, only the latest snapshot shows the rows of a concurrent undo that we waited
             // for.
+            let has_equal_row =
+                || keyless::count(&target, &writes, |column| !column.is_bookkeeping_by_name()) > 0;
+            let has_insert = || {
+                let inserts = self.latest_without_key(Operation::Insert, self.time);
+                inserts.get(&table.oid) > Some(&last)
+            };
+            // Look for an equal row first, because the other search reads all entries without a
+            // key. That look can fail for a value, such as a pseudonym, that is never written.
             let is_restored = || {
-                self.latest_without_key(Operation::Insert).get(&index) > Some(&last)
-                    && keyless::count(&target, &writes, |column| !column.is_bookkeeping_by_name())
-                        > 0
+                attempt_unless_locked(has_equal_row) != Ok(false) && has_insert() && has_equal_row()
             };
             if target.key.is_empty() && !writes.is_empty() && Snapshot::Latest.run(is_restored) {
                 error::raise(errors::refused_table(
@@ -325,13 +336,13 @@ impl<'a> Undo<'a> {
         }
     }
 
-    /// Returns, by index in `self.tables`, the time of the last `operation` that was logged without
-    /// a row's key, such as a TRUNCATE. Ignores entries from before the undone transaction.
-    fn latest_without_key(&self, operation: Operation) -> HashMap<usize, Option<i64>> {
-        let mut latest = HashMap::new();
-        entries::each_without_key(self.layout, operation, self.time, &mut |entry| {
+    /// Returns for each table the time of the last `operation` from `since` on that was logged
+    /// without a row's key, such as a TRUNCATE.
+    fn latest_without_key(&self, operation: Operation, since: Option<i64>) -> TimesByTable {
+        let mut latest = TimesByTable::new();
+        entries::each_without_key(self.layout, operation, since, &mut |entry| {
             if let Some(index) = table_index_of_entry(&self.tables, &entry.origin) {
-                let known = latest.entry(index).or_default();
+                let known = latest.entry(self.tables[index].oid).or_default();
                 *known = entry.moment.max(*known);
             }
         });

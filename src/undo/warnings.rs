@@ -11,6 +11,7 @@ use super::reading::packed_row::PackedRow;
 use super::writing::constraints::TargetForeignKey;
 use crate::attachment::secrets;
 use crate::attachment::store::Attachment;
+use crate::engines::audit::scope::ListedTable;
 use crate::engines::audit::spec::Recording;
 use crate::engines::audit::version::RowVersion;
 use crate::engines::audit::{Log, Operation, table_name};
@@ -22,7 +23,7 @@ use crate::pg::transaction::subtransaction::{attempt_unless_locked, run_and_roll
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::{self, Oid, panic::ErrorReport};
 use std::cell::RefCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The warnings that a call has already raised. An undo of many transactions would otherwise repeat
 /// the same message for each.
@@ -31,6 +32,8 @@ pub struct SentWarnings {
     messages: RefCell<BTreeSet<String>>,
     /// Collects the warnings of an attempt that may be rolled back and repeated.
     held: Option<RefCell<Vec<ErrorReport>>>,
+    /// For each table, the added and the dropped columns to report in one warning.
+    migrated: RefCell<BTreeMap<String, BTreeSet<String>>>,
 }
 
 impl SentWarnings {
@@ -44,6 +47,23 @@ impl SentWarnings {
                 Some(held) => held.borrow_mut().push(report),
                 None => report.report(PgLogLevel::WARNING),
             }
+        }
+    }
+
+    fn add_migrated(&self, target: &UndoTarget, column: String) {
+        let mut migrated = self.migrated.borrow_mut();
+        migrated
+            .entry(target.name.clone())
+            .or_default()
+            .insert(column);
+    }
+
+    /// Warns about the columns that [`of_fills`] and [`of_dropped_columns`] have collected. Call
+    /// this at the end of the call, because each of its transactions can add columns.
+    pub fn warn_of_migrations(&self) {
+        for (table, columns) in self.migrated.take() {
+            let columns: Vec<_> = columns.into_iter().collect();
+            self.warn_once(errors::migrated(&table, &columns.join(", ")));
         }
     }
 
@@ -75,8 +95,8 @@ pub fn of_kept_matches(sent: &SentWarnings, target: &UndoTarget, writes: &[UndoW
     }
 }
 
-/// Warns about each column of the reinserted rows that got its default or a random value, because
-/// the log has no value for it.
+/// Warns about each column of the reinserted rows that got its default, a random value or its
+/// initial value from ADD COLUMN, because the log has no value for it.
 pub fn of_fills(
     sent: &SentWarnings,
     target: &UndoTarget,
@@ -101,11 +121,36 @@ pub fn of_fills(
                 "the entries are older than the column or its recording"
             };
             sent.warn_once(errors::default_taken(&target.name, name, reason));
-        } else if column.is_excluded
-            && !column.is_bookkeeping_by_name()
-            && inserts().next().is_some()
-        {
+        } else if column.is_bookkeeping_by_name() || inserts().next().is_none() {
+            continue;
+        } else if column.is_excluded {
             sent.warn_once(errors::random_taken(&target.name, name));
+        } else if target.fills.has(name) {
+            sent.add_migrated(target, format!("{name} (added)"));
+        }
+    }
+}
+
+/// Collects the columns that an entry from `moment` has changed or deleted, and that were dropped
+/// since. A migration may have converted `is_private` to `visibility`, which the undo cannot know.
+pub fn of_dropped_columns(
+    sent: &SentWarnings,
+    target: &UndoTarget,
+    table: &ListedTable,
+    [old, new]: [Option<&PackedRow>; 2],
+    moment: i64,
+) {
+    let columns = &table.timeline().columns;
+    let version = columns.version(moment);
+    let Some(old) = old.filter(|_| version < columns.present()) else {
+        return;
+    };
+    for (name, value) in old.iter() {
+        let is_changed = new.map_or(Some("null"), |new| new.get(name)) != Some(value);
+        let present_name = columns.name(name.to_owned(), version, columns.present());
+        // An excluded column has no present name in the log either, but it still exists.
+        if is_changed && present_name.is_none() && !target.columns.contains_key(name) {
+            sent.add_migrated(target, format!("{name} (dropped)"));
         }
     }
 }

@@ -12,7 +12,9 @@ INSERT INTO activities VALUES (1, 'Tool', 1);
 INSERT INTO "Loans" VALUES (1, 1);
 SELECT revert('tools', dry_run => true) AS preview \gset
 \set said `psql -XAtq -c :'preview' 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING: [^\n]*"item_id" of public.activities.*WARNING: [^\n]*"toolId" of public."Loans"', :'said');
+SELECT test.holds(:'said' ~ 'WARNING: [^\n]*public."Loans"."toolId", public.activities.item_id\n', :'said');
+SELECT hint[1] FROM regexp_matches(:'said', 'HINT: [^\n]*run: ([^\n]*)', 'g') hint \gexec
+\set said `psql -XAtq -c :'preview' 2>&1`
 SELECT hint[1] FROM regexp_matches(:'said', 'HINT: [^\n]*run: ([^\n]*)', 'g') hint \gexec
 SELECT test.equal(value, 'public."Loans"."toolId", public.activities.item_id') FROM options('public_audit.audit_log') WHERE name = 'ignore_references';
 ALTER TABLE "Loans" RENAME "toolId" TO lent_tool_id;

@@ -3,9 +3,12 @@
 //! - `object_id` beside Django's `content_type_id` references the table of that content type.
 //! - `target_id` beside `target_type` references the table that the type spells, as in Rails.
 //! - `last_post_id` references `posts`, and `parent_id` its own table.
+//! - `shop_payments.order_id` references `shop_orders`, unless there is a table `orders`.
 //!
-//! Both tables must be audited in the same log, and be in the same schema.
+//! Both tables must be audited in the same log, and be in the same schema. A declaration in the
+//! personal data map overrules the name, and its parent can be in any schema.
 
+use super::declared::DeclaredReferences;
 use crate::attachment::content_types::{ContentType, ContentTypes};
 use crate::attachment::feature::DerivedData;
 use crate::engines::audit::image::plain_text;
@@ -32,6 +35,8 @@ pub struct AssumedReference {
     pub table: Oid,
     /// The column with the id, followed by the column with the type if the key is polymorphic.
     pub columns: Vec<String>,
+    /// The personal data map declares the reference, so it needs no warning.
+    pub is_declared: bool,
     /// The [`comparable_type`] of the id.
     id_type: Oid,
     type_column: Option<TypeColumn>,
@@ -78,7 +83,7 @@ impl AssumedReference {
             (Some(TypeColumn::ContentType(tables)), Some(value)) => tables.get(value).cloned(),
         };
         match typed {
-            Some(parent) => self.fits(&parent).then_some(parent),
+            Some(parent) => parent.accepts(self.id_type).then_some(parent),
             None => self.named.clone(),
         }
     }
@@ -89,19 +94,24 @@ impl AssumedReference {
             return self.named.iter().cloned().collect();
         }
         let all = self.schema.parents().iter();
-        all.filter(|parent| self.fits(parent)).cloned().collect()
+        all.filter(|parent| parent.accepts(self.id_type))
+            .cloned()
+            .collect()
     }
+}
 
-    /// Checks a table that the type column selects. A polymorphic id may be text.
-    fn fits(&self, parent: &ParentTable) -> bool {
-        parent.key_type == self.id_type
-            || self.id_type == TEXTOID && [INT8OID, UUIDOID].contains(&parent.key_type)
+impl ParentTable {
+    /// Checks the type of a polymorphic or declared id, which may be text for any key.
+    fn accepts(&self, id_type: Oid) -> bool {
+        self.key_type == id_type
+            || id_type == TEXTOID && [INT8OID, UUIDOID].contains(&self.key_type)
     }
 }
 
 /// Finds the references of a log's tables, each table's at its first use.
 pub struct ReferenceFinder {
     ignored: Vec<(Oid, String)>,
+    declared: DeclaredReferences,
     schemas: HashMap<Oid, Rc<AuditedSchema>>,
     known: HashMap<Oid, Vec<Rc<AssumedReference>>>,
 }
@@ -127,6 +137,7 @@ impl ReferenceFinder {
         }
         ReferenceFinder {
             ignored: name_list::columns(log, IGNORE_REFERENCES.name),
+            declared: DeclaredReferences::default(),
             schemas,
             known: HashMap::new(),
         }
@@ -160,7 +171,9 @@ impl ReferenceFinder {
         let mut logged = columns::all(table.oid);
         logged.retain(|column| column.generated.is_none() && !recording.excludes(&column.name));
 
-        let mut ids: Vec<_> = logged.iter().filter_map(IdColumn::of).collect();
+        let declared = self.declared.of(table.oid);
+        let describe = |column| IdColumn::of(column, &declared);
+        let mut ids: Vec<_> = logged.iter().filter_map(describe).collect();
         let is_content_type = |id: &mut IdColumn| match constrained_to(id.name) {
             Some(parent) => RelationName::of(parent).is_some_and(|it| it.relation == CONTENT_TYPES),
             None => {
@@ -190,6 +203,7 @@ impl ReferenceFinder {
             if named.is_none() && with_digits != id.stem {
                 named = schema.table_in_name(&id.stem);
             }
+            named = named.or_else(|| schema.table_with_prefix(table.oid, &id.stem));
             if id.stem == ["parent"] && model_name.is_none() {
                 named = named.or_else(|| schema.parent(table.oid));
             }
@@ -197,6 +211,10 @@ impl ReferenceFinder {
             named.take_if(|parent| {
                 parent.key_type != id.id_type || parent.oid == table.oid && parent.key == *id.name
             });
+            if let Some(parent) = id.declared_parent {
+                named = self.schemas.get(&parent).and_then(|own| own.parent(parent));
+                named.take_if(|parent| !parent.accepts(id.id_type));
+            }
 
             let type_column = if let Some(column) = content_type {
                 named = None;
@@ -230,19 +248,23 @@ impl ReferenceFinder {
     }
 }
 
-/// A column whose name ends in `id` or `pk`.
+/// A column whose name ends in `id` or `pk`, or that is declared as a reference.
 struct IdColumn<'a> {
     name: &'a String,
     /// The words before that ending.
     stem: Vec<String>,
     id_type: Oid,
+    declared_parent: Option<Oid>,
 }
 
-impl IdColumn<'_> {
-    fn of(column: &Column) -> Option<IdColumn<'_>> {
+impl<'a> IdColumn<'a> {
+    fn of(column: &'a Column, declared: &HashMap<String, Oid>) -> Option<IdColumn<'a>> {
+        let declared_parent = declared.get(&column.name).copied();
+        let whole_name = || declared_parent.map(|_| words_with_digits(&column.name));
         Some(IdColumn {
             name: &column.name,
-            stem: generic_key::stem(&column.name)?,
+            stem: generic_key::stem(&column.name).or_else(whole_name)?,
+            declared_parent,
             id_type: comparable_type(column),
         })
     }
@@ -258,6 +280,7 @@ impl IdColumn<'_> {
         Rc::new(AssumedReference {
             table,
             columns: [self.name].into_iter().chain(type_name).cloned().collect(),
+            is_declared: self.declared_parent.is_some(),
             id_type: self.id_type,
             type_column,
             named,
@@ -326,6 +349,17 @@ impl AuditedSchema {
     /// Returns the table that the most words at the end of a column's `stem` spell.
     fn table_in_name(&self, stem: &[String]) -> Option<Rc<ParentTable>> {
         (0..stem.len()).find_map(|first| self.spelled_by(&stem[first..].concat()))
+    }
+
+    /// Returns `shop_orders` for the `stem` of `order_id` or `last_order_id`, if the `child` table
+    /// is `shop_payments`. The longest prefix is tried first.
+    fn table_with_prefix(&self, child: Oid, stem: &[String]) -> Option<Rc<ParentTable>> {
+        let (_, name) = self.tables.iter().find(|(oid, _)| *oid == child)?;
+        let name = words_with_digits(name);
+        (1..name.len()).rev().find_map(|length| {
+            let spell = |first| [&name[..length], &stem[first..]].concat().concat();
+            (0..stem.len()).find_map(|first| self.spelled_by(&spell(first)))
+        })
     }
 
     /// Returns `shop_orders` for the JSON string `"Shop::Order"`, or else `orders`.

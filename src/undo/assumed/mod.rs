@@ -3,7 +3,7 @@
 //! An import inserts `posts`, and a reader comments on one through `comments.target_type` and
 //! `target_id`. PostgreSQL would let the revert delete that post. So the revert *assumes* a key:
 //!
-//! 1. [`columns`] recognizes such columns by their names.
+//! 1. [`columns`] recognizes such columns by their names, or by what `declared` finds.
 //! 2. While the revert reads the request, [`AssumedKeys`] adds a [`key`] for each table that the
 //!    request's rows reference. The usual checks then decide `parent missing` and
 //!    `stays with parent`, as for a real key.
@@ -14,6 +14,7 @@
 //! A wrong guess can only make a row or a value stay as it is, and a warning then reports it.
 
 pub mod columns;
+mod declared;
 pub mod evidence;
 pub mod key;
 
@@ -193,18 +194,23 @@ impl AssumedKeys {
     }
 }
 
-/// Warns about each assumed reference because of which something of the `rows` stays.
+/// Warns once about the undeclared references because of which something of the `rows` stays.
 pub fn warn(log: Oid, rows: &[UndoneRow], sent: &SentWarnings) {
     let stays = rows.iter().flat_map(|row| &row.stays);
     let columns: BTreeSet<_> = stays
         .flat_map(|stay| &stay.assumed)
+        .filter(|reference| !reference.is_declared)
         .map(|reference| (reference.table.to_u32(), &reference.columns[0]))
         .collect();
+    let mut names: Vec<_> = columns
+        .into_iter()
+        .map(|(table, column)| format!("{}.{}", table_name(table.into()), quote_ident(column)))
+        .collect();
+    names.sort();
 
-    for (table, column) in columns {
-        let table = table_name(table.into());
-        let item = format!("{table}.{}", quote_ident(column));
-        let call = name_list::call_to_add(log, IGNORE_REFERENCES.name, &item);
-        sent.warn_once(errors::assumed_reference(&table, column, &call));
+    // The hint ignores only one column, because most of them are real references.
+    if let Some(first) = names.first() {
+        let call = name_list::call_to_add(log, IGNORE_REFERENCES.name, first);
+        sent.warn_once(errors::assumed_references(&names.join(", "), &call));
     }
 }

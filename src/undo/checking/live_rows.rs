@@ -9,6 +9,7 @@
 //! the undo would harm.
 
 use super::conflicts::{Conflicts, Resolution};
+use super::triggers::FiredTriggers;
 use crate::attachment::secrets;
 use crate::engines::audit::{Operation, has_pseudonym};
 use crate::error::{self, undo as errors};
@@ -398,7 +399,14 @@ pub fn probe_possible_conflicts(
 /// interfered. Only written columns are compared. Bookkeeping and computed columns may differ, and
 /// so may an unaudited column, such as a password that a trigger hashes, and a `tsvector`, which
 /// triggers derive from other values.
-pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conflicts) {
+///
+/// Returns the written timestamps, such as `paid_at`, that a trigger has set to the current time.
+pub fn read_back<'a>(
+    target: &UndoTarget,
+    writes: &'a [UndoWrite],
+    triggers: &FiredTriggers,
+    conflicts: &mut Conflicts,
+) -> BTreeSet<&'a str> {
     let mut columns = BTreeSet::from_iter(&target.key);
     columns.extend(writes.iter().flat_map(|write| write.columns.iter()));
     let columns: Vec<_> = columns.into_iter().cloned().collect();
@@ -436,7 +444,8 @@ pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conf
         }
     };
     let refuse = |write: &UndoWrite, reason: &str| -> ! {
-        target.refuse(errors::beyond_repair, write.row(), reason)
+        let report = errors::beyond_repair(&target.action(write.row()), reason);
+        error::raise(triggers.advise(report))
     };
     let other_value = |name: &str| format!("a trigger gave column \"{name}\" another value");
 
@@ -487,6 +496,7 @@ pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conf
     }
 
     // Accept an unexpected value in a timestamp or `version` column only if a trigger maintains it.
+    let mut stamped = BTreeSet::new();
     for (name, writes) in doubts {
         let rows: Vec<_> = writes.iter().map(|write| &write.wanted).collect();
         for (write, is_set) in writes
@@ -494,6 +504,9 @@ pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conf
             .zip(bookkeeping::is_set_by_trigger(target, &rows, name))
         {
             if is_set {
+                if target.columns[name].bookkeeping == Some(Bookkeeping::TriggerTime) {
+                    stamped.insert(name);
+                }
                 continue;
             }
             if write.possible_conflicts.iter().any(|one| one == name) {
@@ -503,4 +516,5 @@ pub fn read_back(target: &UndoTarget, writes: &[UndoWrite], conflicts: &mut Conf
             }
         }
     }
+    stamped
 }

@@ -12,7 +12,8 @@
 //!    constraints. In a revert, or with `table.*` in `keep_later`, [`staying`] removes the writes
 //!    of such rows.
 //! 4. After the writes, [`live_rows`] reads the rows back. In a table without a primary key,
-//!    [`keyless`] counts them instead. [`consent`] finds the consents that were restored.
+//!    [`keyless`] counts them instead. [`triggers`] finds what the application's triggers have
+//!    changed, and [`consent`] finds the consents that were restored.
 //! 5. After the call's last transaction, [`derived_consents`] refuses consents that no written row
 //!    explains. [`restored_consents`] and [`trees`] decide which [`confirmations`] are needed.
 
@@ -31,4 +32,5 @@ pub mod orphans;
 pub mod restored_consents;
 pub mod staying;
 pub mod trees;
+pub mod triggers;
 pub mod violations;

@@ -8,6 +8,7 @@
 use super::conflicts::{ConflictingRow, Conflicts};
 use super::erased::new_parent;
 use super::orphans;
+use super::triggers::FiredTriggers;
 use crate::engines::audit::table_name;
 use crate::error::undo as errors;
 use crate::pg::violation_advice::with_advice;
@@ -118,8 +119,16 @@ impl DeferredViolations {
             }
         }
 
-        let order = match offer(expected.iter().collect(), arguments) {
-            Some(report) => with_advice(&report, || writer.write(Some(arguments))),
+        // A violation that was not predicted can come from a trigger, such as one that gives a
+        // restored user default settings before her own are restored.
+        let offer = offer(expected.iter().collect(), arguments);
+        let hint = match &offer {
+            Some(report) => report.hint().map(str::to_owned),
+            None => FiredTriggers::of(&writer.targets, &writer.writes).hint(),
+        };
+        let detail = offer.as_ref().and_then(ErrorReport::detail);
+        let order = match hint {
+            Some(hint) => with_advice(detail, &hint, || writer.write(Some(arguments))),
             None => writer.write(Some(arguments)),
         };
         for one in expected {

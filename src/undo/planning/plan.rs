@@ -15,7 +15,7 @@ use crate::error::{self, undo as errors};
 use crate::undo::reading::entries::UndoEntry;
 use crate::undo::reading::packed_row::PackedRow;
 use crate::undo::reading::waiting_entries::WaitingEntries;
-use crate::undo::warnings::SentWarnings;
+use crate::undo::warnings::{self, SentWarnings};
 use crate::undo::writing::bookkeeping;
 use pgrx::pg_sys;
 use serde_json::Value;
@@ -134,13 +134,18 @@ pub fn writes(
     }
 
     let last = entries.iter().filter_map(|entry| entry.moment).max();
-    let [fills, later_fills] =
-        [first, last.unwrap_or(first)].map(|moment| table.fills_since(moment).project(&audited));
+    let later_fills = table.fills_since(last.unwrap_or(first)).project(&audited);
     // A NOT NULL `updated_at` or `lock_version` without a default may be missing from the log. A
     // reinserted row then gets the current time, or 1.
     let stamps = bookkeeping::next_bookkeeping_values(target, &PackedRow::default())
         .filter(|name, _| target.columns[name].is_required);
-    let fills = stamps.with(&fills.filter(|_, value| value != "null"));
+    let fills = stamps.with(&target.fills.filter(|_, value| value != "null"));
+
+    for entry in &entries {
+        let images = [entry.old.as_ref(), entry.new.as_ref()];
+        let moment = entry.moment.unwrap_or(first);
+        warnings::of_dropped_columns(sent, target, table, images, moment);
+    }
 
     let images = entries
         .into_iter()

@@ -11,12 +11,13 @@ use crate::attachment::table::Table;
 use crate::engines::audit::images::{self, ImageColumn};
 use crate::engines::audit::spec::Recording;
 use crate::engines::audit::{ENTRY_SETTINGS, image, key};
+use crate::engines::person::map::column_names::{is_named_like_copy, is_type_of};
 use crate::error;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::{self, column_value, columns, lookup, operators, quote_ident};
 use crate::pg::query::{self, Record, Repeated, Snapshot};
 use crate::pg::role_switch::RoleSwitch;
-use crate::text::secret::words;
+use crate::text::generic_key::{self, is_content_type_of};
 use crate::undo::guards;
 use crate::undo::reading::packed_row::PackedRow;
 use pgrx::pg_sys::panic::ErrorReport;
@@ -74,6 +75,9 @@ pub struct UndoTarget {
     pub keeps_rows: bool,
     /// The sets of columns that a revert keeps together, such as `subject_id` and `subject_type`.
     pub groups: Vec<Vec<String>>,
+    /// The values that existing rows got in the columns that were added after the entries to undo,
+    /// such as `"public"` for `ADD visibility text DEFAULT 'public'`.
+    pub fills: PackedRow,
     /// The time of the undone transaction's last entry for the table, in microseconds.
     pub last_change: Option<i64>,
 }
@@ -125,6 +129,7 @@ impl UndoTarget {
             keeps_deletions: false,
             keeps_rows: false,
             groups: Vec::new(),
+            fills: PackedRow::default(),
             last_change: None,
             key,
             relatives,
@@ -182,23 +187,37 @@ impl UndoTarget {
         }
     }
 
-    /// Prepares the table for `revert_changes`. Columns that begin with the same word form a group
-    /// if one of them ends in `id`.
-    pub fn set_reverted(&mut self) {
+    /// Prepares the table for `revert_changes`. An id forms a group with its type column, its
+    /// content type, and copies such as `author_name`. `references` has the columns of the table's
+    /// assumed keys, which also pair names like `item_id` and `content_type_id`.
+    pub fn set_reverted(&mut self, references: Vec<Vec<String>>) {
         self.purpose = WritePurpose::Revert;
         self.keeps_rows = true;
 
-        let mut by_first_word = BTreeMap::<String, Vec<String>>::new();
-        for name in self.columns.keys().filter(|name| self.may_keep(name)) {
-            if let Some(word) = words(name).into_iter().next() {
-                by_first_word.entry(word).or_default().push(name.clone());
+        let mut groups = references;
+        let names = || self.columns.keys();
+        for id in names().filter(|name| generic_key::stem(name).is_some()) {
+            let belongs = |name: &&String| {
+                *name == id
+                    || is_type_of(name, id)
+                    || is_content_type_of(name, id)
+                    || is_named_like_copy(name, id)
+            };
+            if self.may_keep(id) {
+                groups.push(names().filter(belongs).cloned().collect());
             }
         }
-        let is_id = |name: &String| words(name).last().is_some_and(|word| word == "id");
-        self.groups = by_first_word
-            .into_values()
-            .filter(|group| group.len() > 1 && group.iter().any(is_id))
-            .collect();
+
+        // Merge the groups that overlap, as when `object_id` and `object_pk` share a content type.
+        for mut group in groups {
+            group.retain(|name| self.columns.contains_key(name) && self.may_keep(name));
+            if group.len() > 1 {
+                let overlaps =
+                    |other: &mut Vec<String>| other.iter().any(|one| group.contains(one));
+                let others: Vec<_> = self.groups.extract_if(.., overlaps).flatten().collect();
+                self.groups.push([group, others].concat());
+            }
+        }
     }
 
     pub fn is_reverted(&self) -> bool {

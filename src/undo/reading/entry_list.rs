@@ -42,8 +42,11 @@ pub fn last_entries(layout: &EntryLayout, list: &str) -> Vec<String> {
     } else {
         "<transaction>"
     };
-    let selection =
-        format!("FROM ONLY <log> l WHERE ({transaction}) <is> ANY (SELECT {transaction} {LISTED})");
+    // Without DISTINCT, the planner can compare each entry of the log with each listed one. It does
+    // so if the statistics show few transactions, as after a large import.
+    let selection = format!(
+        "FROM ONLY <log> l WHERE ({transaction}) <is> ANY (SELECT DISTINCT {transaction} {LISTED})"
+    );
     let last = entries::last_of_each_transaction(layout, &selection, &arguments);
     if last.is_empty() {
         unknown(list);

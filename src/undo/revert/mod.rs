@@ -29,21 +29,31 @@ use super::outcome::{ChangeWeight, UndoneRow};
 use super::planning::stay::StayReason;
 use crate::attachment::literal::text_array;
 use crate::error::{self, undo as errors};
-use crate::pg::transaction::subtransaction::run_and_roll_back;
+use crate::pg::query::{self, Unpinned};
+use crate::pg::transaction::subtransaction::{attempt_unless_locked, run_and_roll_back};
 use lines::{PARTIAL, RevertLine};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::panic::ErrorReport;
 use std::collections::BTreeSet;
 
 /// Returns what [`revert`] would return, and changes nothing. Warns if that call would fail
-/// whatever is confirmed.
+/// whatever is confirmed. Raises the error of a deferred constraint that its commit would violate.
 pub fn preview(request: &UndoRequest) -> Vec<RevertLine> {
-    let result = run_and_roll_back(|| call::undo(request));
-    let lines = lines::of(&result);
-    if let Some(report) = refusal(&result, &lines) {
-        report.report(PgLogLevel::WARNING);
-    }
-    lines
+    // Deferred triggers of the application may need the caller's search path.
+    let check_deferred = || query::execute(Unpinned("SET CONSTRAINTS ALL IMMEDIATE"), &[]);
+    // That statement also checks the caller's earlier writes, which may still be incomplete.
+    let can_check = attempt_unless_locked(|| run_and_roll_back(check_deferred)).is_ok();
+
+    run_and_roll_back(|| {
+        let result = call::undo(request);
+        let lines = lines::of(&result);
+        if let Some(report) = refusal(&result, &lines) {
+            report.report(PgLogLevel::WARNING);
+        } else if can_check {
+            check_deferred();
+        }
+        lines
+    })
 }
 
 /// Raises 55000 if nothing can be reverted, or if `confirm` lacks a needed confirmation.

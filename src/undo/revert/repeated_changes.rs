@@ -5,9 +5,14 @@
 //! same goes for a restored user who has since closed her account. A row's *original* is its state
 //! before the request, and a *write* is the statement that reverts one row. If an *attempt* of the
 //! revert has written such a row, it is rolled back, and the next attempt does not touch the row.
+//!
+//! If a script closes a repair, and a mechanic starts it and closes it again, the row never had its
+//! original state. It is reverted with a warning, because reverting a later change first leaves
+//! the same trace in the log. `undo_transaction` and `undo_changes` warn about both kinds of row.
 
 use super::json_keys::{self, KeyPath, value_at};
-use crate::engines::audit::Operation;
+use crate::engines::audit::{Operation, table_name};
+use crate::error::undo as errors;
 use crate::undo::checking::staying::StayingRows;
 use crate::undo::planning::stay::{Stay, StayCause, StayReason};
 use crate::undo::planning::target::UndoRowId;
@@ -15,11 +20,15 @@ use crate::undo::planning::write::{UndoWrite, by_table};
 use crate::undo::reading::activity::{ChangeSource, LogActivity};
 use crate::undo::reading::entries::{EntryPosition, LoggedTransaction, UndoEntry};
 use crate::undo::reading::packed_row::PackedRow;
-use crate::undo::writing::writer::UndoWriter;
+use crate::undo::warnings::SentWarnings;
+use crate::undo::writing::writer::{UNDO_CONTEXT, UndoWriter};
 use pgrx::pg_sys::{JSONBOID, Oid};
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-/// The rows that one attempt of a revert has written, by table.
+/// The most rows that a warning lists.
+const LISTED_ROWS: usize = 10;
+
+/// The rows that one attempt of an undo has written, by table.
 #[derive(Default)]
 pub struct WrittenRows(HashMap<Oid, WrittenTable>);
 
@@ -79,12 +88,34 @@ impl WrittenRows {
         }
     }
 
-    /// Adds to `staying` each written row or value that had its original state again after the
-    /// request. Whoever changed it from there did so knowingly.
-    pub fn leave_repeated_changes(&self, log: &LogActivity, staying: &mut StayingRows) {
+    /// Warns about the written rows to which a later transaction gave the request's values again.
+    ///
+    /// A revert passes `staying`, which gets each written row or value that had its original state
+    /// again after the request. Whoever changed it from there did so knowingly.
+    pub fn review(
+        &self,
+        log: &LogActivity,
+        mut staying: Option<&mut StayingRows>,
+        sent: &SentWarnings,
+    ) {
         for (oid, table) in &self.0 {
+            let mut keys = Vec::new();
             for (key, history) in table.histories(*oid, log) {
-                table.leave_if_repeated(&table.rows[&key], &history, staying);
+                let row = &table.rows[&key];
+                if let Some(staying) = &mut staying {
+                    table.leave_if_repeated(row, &history, staying);
+                }
+                if table.overwrites_edit(row, &history, staying.as_deref()) {
+                    keys.push(key);
+                }
+            }
+
+            if !keys.is_empty() {
+                let count = keys.len();
+                keys.sort_by_key(|key| (key.len(), key.clone()));
+                keys.truncate(LISTED_ROWS);
+                let name = table_name(*oid);
+                sent.warn_once(errors::written_again(&name, count, &keys.join(", ")));
             }
         }
     }
@@ -94,8 +125,11 @@ impl WrittenTable {
     /// Returns the histories of the rows that others have changed too. It reads the log twice, so
     /// that the entries of all other rows need not be held in memory.
     fn histories(&self, table: Oid, log: &LogActivity) -> Vec<(String, RowHistory)> {
-        let updated = self.rows.values().flat_map(|row| &row.updated_columns);
-        let columns: Vec<_> = BTreeSet::from_iter(updated).into_iter().cloned().collect();
+        let mut columns = BTreeSet::new();
+        for row in self.rows.values() {
+            columns.extend(self.written_columns(row));
+        }
+        let columns: Vec<_> = columns.into_iter().cloned().collect();
         let read = |keys: &HashSet<String>, take: &mut dyn FnMut(String, SourcedEntry)| {
             let mut with_key = |entry, source| {
                 if let Some(key) = self.key_of(&entry).filter(|key| keys.contains(key)) {
@@ -124,6 +158,50 @@ impl WrittenTable {
             .into_iter()
             .map(|(key, own)| (key, RowHistory::of(own)))
             .collect()
+    }
+
+    fn written_columns<'a>(&'a self, row: &'a WrittenRow) -> impl Iterator<Item = &'a String> {
+        let whole_row = self.exact_columns.iter();
+        let whole_row = whole_row.filter(|_| row.is_inserted_or_deleted);
+        row.updated_columns.iter().chain(whole_row)
+    }
+
+    /// Checks whether a later transaction has set a written value to that of the request. In a
+    /// `jsonb` column, only the keys count that the request changed and that do not stay.
+    fn overwrites_edit(
+        &self,
+        row: &WrittenRow,
+        history: &RowHistory,
+        staying: Option<&StayingRows>,
+    ) -> bool {
+        let Some(wrong) = &history.after_request else {
+            return false;
+        };
+        let kept = staying.map_or(&[][..], |staying| staying.json_keys_of(&row.id));
+        self.written_columns(row).any(|name| {
+            let mut edits = history.edits.iter();
+            if !self.jsonb_columns.contains(name) {
+                let is_wrong = |state: &PackedRow| state.get(name) == wrong.get(name);
+                return wrong.has(name) && edits.any(|[old, new]| !is_wrong(old) && is_wrong(new));
+            }
+
+            let document = |state: &PackedRow| json_keys::parse(state.get(name)?);
+            let original = history.original.as_ref().and_then(document);
+            let mut paths = json_keys::changed_paths(original.as_ref(), document(wrong).as_ref());
+            paths.retain(|path| !kept.contains(&(name.clone(), path.clone())));
+            paths.iter().any(|path| {
+                let value = |state| Some(value_at(&document(state)?, path).cloned());
+                let is_wrong = |state| value(state) == value(wrong);
+                history
+                    .later
+                    .last()
+                    .and_then(Option::as_ref)
+                    .is_some_and(is_wrong)
+                    && edits
+                        .clone()
+                        .any(|[old, new]| !is_wrong(old) && is_wrong(new))
+            })
+        })
     }
 
     /// An entry that logs only the changed columns has no key in its old and new row.
@@ -192,6 +270,9 @@ struct RowHistory {
     /// The state at the end of each later transaction. States within one do not count, because some
     /// applications delete a row's links and insert them again at each save.
     later: Vec<Option<PackedRow>>,
+    /// The states before and after each later transaction that was no undo. The first is empty if
+    /// the transaction inserted the row, and the second if it deleted the row.
+    edits: Vec<[PackedRow; 2]>,
 }
 
 impl RowHistory {
@@ -210,14 +291,23 @@ impl RowHistory {
         let transaction = |(entry, _): &SourcedEntry| LoggedTransaction::of(&entry.origin);
         let mut row = after_request.clone();
         let mut states = Vec::new();
+        let mut edits = Vec::new();
         for own in later.chunk_by(|one, other| transaction(one) == transaction(other)) {
+            let is_insert = |(entry, _): &SourcedEntry| entry.operation == Operation::Insert;
+            let before = row.clone().filter(|_| !own.iter().any(is_insert));
             row = own.iter().fold(row, redo);
             states.push(row.clone());
+
+            let context = own[0].0.origin.context.as_deref();
+            if !context.is_some_and(|context| context.starts_with(UNDO_CONTEXT)) {
+                edits.push([before, row.clone()].map(Option::unwrap_or_default));
+            }
         }
         RowHistory {
             original,
             after_request,
             later: states,
+            edits,
         }
     }
 

@@ -20,6 +20,7 @@ use crate::pg::context::with_settings;
 use crate::pg::query::{self, Snapshot};
 use crate::undo::arguments::UndoArguments;
 use crate::undo::checking::conflicts::Conflicts;
+use crate::undo::checking::triggers::FiredTriggers;
 use crate::undo::checking::{keyless, live_rows, new_children};
 use crate::undo::guards;
 use crate::undo::planning::consent_source::{self, ConsentSource};
@@ -31,6 +32,11 @@ use crate::undo::warnings::SentWarnings;
 use pgrx::pg_sys::Oid;
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
+
+/// Begins the context with which an undo's writes are audited, unless the session has set one.
+pub const UNDO_CONTEXT: &str = "undo of";
+
+pub type TimesByTable = HashMap<Oid, Option<i64>>;
 
 #[derive(Default)]
 pub struct UndoWriter {
@@ -61,6 +67,8 @@ pub struct UndoWriter {
     /// The tables that were already locked when `attachments` and `keys` were read from the
     /// catalog. A transaction with any other table requires reading them again.
     locked_tables: HashSet<Oid>,
+    /// Caches the time of each table's last TRUNCATE. It is valid for the `locked_tables`.
+    pub truncations: Option<TimesByTable>,
     pub consent_sources: Vec<ConsentSource>,
     /// Caches each table's consent rules for a call that undoes several transactions.
     consent_rules_by_table: HashMap<Oid, Vec<Rc<ConsentRule>>>,
@@ -112,6 +120,7 @@ impl UndoWriter {
         let is_known = |table| self.locked_tables.contains(table);
         if self.attachments.is_empty() || !tables.iter().all(is_known) {
             self.locked_tables.extend(tables);
+            self.truncations = None;
             self.attachments = store::on(&engines::all(), &trigger::tables());
             let attachments = self.attachments.iter();
             self.derived = attachments
@@ -210,7 +219,7 @@ impl UndoWriter {
             };
             let is_rollup = key.constraint.on_delete != KeyAction::Cascade
                 && key.child_columns.iter().all(is_rollup_column);
-            if !is_rollup && !self.derived_tables.contains(&key.constraint.table) {
+            if !is_rollup {
                 new_children::find(key, targets, writes, conflicts);
             }
         }
@@ -254,6 +263,9 @@ impl UndoWriter {
         let before: Vec<_> = by_table(writes)
             .map(|(table, own)| equal_rows(table, own))
             .collect();
+
+        let triggers = FiredTriggers::of(targets, writes);
+        let unwritten = triggers.unwritten_values(targets, writes);
 
         let limits = self.limits.affected_by(targets, writes);
         let late_columns = limits.late_columns(targets, writes);
@@ -300,19 +312,30 @@ impl UndoWriter {
         statements::complete_inserts(targets, writes, &late_columns);
 
         let mut conflicts = Conflicts::default();
+        let mut stamped = Vec::new();
         for ((table, own), before) in by_table(writes).zip(before) {
             match before {
-                None => live_rows::read_back(&targets[table], own, &mut conflicts),
+                None => {
+                    let target = &targets[table];
+                    for name in live_rows::read_back(target, own, &triggers, &mut conflicts) {
+                        stamped.push((target, name));
+                    }
+                }
                 Some(_) if !conflicts.is_empty() => (),
                 Some(before) if equal_rows(table, own) >= Some(before + own.len()) => (),
-                Some(_) => error::raise(errors::refused_table(
+                Some(_) => error::raise(triggers.advise(errors::refused_table(
                     &targets[table].name,
                     "a trigger changed or removed a restored row",
-                )),
+                ))),
             }
         }
         conflicts.raise_any(arguments);
 
+        let changed = unwritten.iter().flat_map(|one| one.changed_columns(writes));
+        for (target, name) in stamped.into_iter().chain(changed) {
+            let report = errors::set_by_trigger(&target.name, name);
+            self.sent.warn_once(triggers.advise(report));
+        }
         for (table, own) in by_table(writes) {
             warnings::of_values(&self.sent, &targets[table], own);
             if guards::has_people(&self.attachments, targets[table].table.oid) {
