@@ -9,6 +9,16 @@ from django.db import DatabaseError, connections
 
 from ..database import query
 
+# These refusals of revert_changes advise SQL arguments, such as dry_run. The admin shows a new preview with them instead.
+PLAIN_REFUSALS = {
+    "the revert must be confirmed": "Nothing was changed, because the undo needs a confirmation. Check the new preview.",
+    "none of the remaining changes": "Nothing was changed, because later changes are in the way. Undo these first.",
+    "none of the changes to the target": (
+        "Nothing was changed, because the change that the request was about cannot be undone. "
+        "To undo the other changes, choose “No particular model”."
+    ),
+}
+
 
 def explain(diagnostic: Any) -> str:
     return "\n".join(filter(None, (diagnostic.message_primary, diagnostic.message_detail, diagnostic.message_hint)))
@@ -16,7 +26,8 @@ def explain(diagnostic: Any) -> str:
 
 def reason_of(error: DatabaseError) -> str:
     diagnostic = getattr(error.__cause__, "diag", None)
-    return (diagnostic and explain(diagnostic)) or str(error)
+    reason = (diagnostic and explain(diagnostic)) or str(error)
+    return next((text for beginning, text in PLAIN_REFUSALS.items() if reason.startswith(beginning)), reason)
 
 
 @contextmanager

@@ -102,7 +102,8 @@ def label_of_confirmation(item: str) -> str:
     if item == PARTIAL:
         return (
             "Some changes stay. I have checked that the others are correct on their own, which half of a money transfer "
-            "would not be. A count or a balance that stays must be recalculated."
+            "would not be. A count or a balance that stays must be recalculated, and the database's triggers can "
+            "still change what stays."
         )
     if item == EMPTIED:
         return (
