@@ -14,7 +14,6 @@ use crate::engines::audit::spec::Recording;
 use crate::engines::audit::{KeyType, OpenLog, Operation, Source};
 use crate::error::{self, undo as errors};
 use crate::pg::catalog;
-use crate::pg::catalog::operators::BUILT_IN_EQUAL;
 use crate::pg::context::with_standard_sql;
 use crate::pg::limited::{MB, require_free_memory};
 use crate::pg::query::{self, Query, Repeated, Unpinned};
@@ -489,12 +488,16 @@ pub fn read(layout: &EntryLayout, query: impl Query, arguments: &[DatumWithOid])
 fn sql(layout: &EntryLayout, statement: &str) -> String {
     let log = layout.log.name();
     let is_named = layout.sql("<entry_id> <is> $1::<id_type>");
-    let is_shared = |column| {
-        format!("{column} {BUILT_IN_EQUAL} (SELECT {column} FROM ONLY {log} l WHERE {is_named})")
+    let compare = |column: &str, operator| {
+        format!(
+            "{column} OPERATOR(pg_catalog.{operator}) (SELECT {column} FROM ONLY {log} l WHERE {is_named})"
+        )
     };
-    let mut tests = vec![is_shared(layout.sql("<transaction>"))];
-    if layout.is_dated_by_start {
-        tests.extend(layout.time_column().map(|name| is_shared(of_log(name))));
+    let mut tests = vec![compare(&layout.sql("<transaction>"), "=")];
+    if let Some(time) = layout.time_column().filter(|_| layout.is_dated_by_start) {
+        // After a large import, the statistics can show a single time, so that the planner expects
+        // `=` to match the whole log. It assumes that a range with unknown bounds is narrow.
+        tests.extend(["=", ">=", "<="].map(|operator| compare(&of_log(time), operator)));
     }
 
     template::fill(statement, |placeholder| match placeholder {

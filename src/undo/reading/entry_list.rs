@@ -7,9 +7,11 @@ use crate::error::{self, undo as errors};
 use crate::pg::query::{self, Unpinned};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::datum::DatumWithOid;
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 
 const LISTED: &str = "FROM ONLY <log> l WHERE <entry_id> <is> ANY ($1::<id_type>[])";
+
+const OF_TRANSACTION: &str = "FROM ONLY <log> l WHERE <is_of_transaction>";
 
 /// Returns the id of the last entry of each listed transaction, newest first. Raises an error if an
 /// entry is unknown, because a revert of the others would be incomplete.
@@ -23,11 +25,13 @@ pub fn last_entries(layout: &EntryLayout, list: &str) -> Vec<String> {
     let arguments = [DatumWithOid::from(ids.iter().cloned().collect::<Vec<_>>())];
     let sql = layout.sql(&format!("SELECT <facts>, NULL, NULL {LISTED}"));
     let mut missing = ids;
+    let mut by_transaction = HashMap::new();
     for entry in entries::read(layout, Unpinned(&sql), &arguments) {
-        if LoggedTransaction::of(&entry.origin).is_none() {
+        let Some(transaction) = LoggedTransaction::of(&entry.origin) else {
             error::raise(errors::no_transaction(&layout.log.name(), &entry.id));
-        }
+        };
         missing.remove(&entry.id);
+        by_transaction.insert(transaction, entry.id);
     }
     // An id can be spelled differently than the log prints it, as a uuid in upper case is.
     for id in missing {
@@ -37,17 +41,18 @@ pub fn last_entries(layout: &EntryLayout, list: &str) -> Vec<String> {
     }
 
     // The order depends on the last entry of each transaction, which the list need not contain.
-    let transaction = if layout.is_dated_by_start {
-        "<transaction>, <time>"
-    } else {
-        "<transaction>"
-    };
-    // Without DISTINCT, the planner can compare each entry of the log with each listed one. It does
-    // so if the statistics show few transactions, as after a large import.
-    let selection = format!(
-        "FROM ONLY <log> l WHERE ({transaction}) <is> ANY (SELECT DISTINCT {transaction} {LISTED})"
-    );
-    let last = entries::last_of_each_transaction(layout, &selection, &arguments);
+    // Each is looked up alone. If the statistics show few transactions, as after a large import, a
+    // join would compare each entry of the log with each listed one.
+    let mut last = Vec::new();
+    for id in by_transaction.into_values() {
+        let arguments = [id.into()];
+        last.extend(entries::last_of_each_transaction(
+            layout,
+            OF_TRANSACTION,
+            &arguments,
+        ));
+    }
+    let last = entries::last_of_each_transaction(layout, LISTED, &[last.into()]);
     if last.is_empty() {
         unknown(list);
     }
