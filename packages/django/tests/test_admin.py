@@ -3,7 +3,10 @@ import re
 from types import SimpleNamespace
 from unittest.mock import patch
 
+from django.contrib import admin
+from django.core.exceptions import PermissionDenied
 from django.db import transaction
+from django.test import RequestFactory
 from django.utils.html import strip_tags
 from django_community_core import acting
 from django_community_core.admin.feed import read_feed
@@ -48,6 +51,15 @@ class Pages(Committed):
         self.assertEqual(headings(self.changes_of_bob(model="Odd Label")), both[:1])
         self.assertEqual(headings(self.changes_of_bob(person="unknown")), [])
         self.assertEqual(headings(self.changes_of_bob(person="", model=""))[0], "Note “Milk” added")
+
+    def test_a_user_model_without_is_superuser_gets_the_ordinary_pages(self):
+        request = RequestFactory().get("/")
+        request.user = SimpleNamespace(pk=self.ada.pk, is_active=True, is_staff=True)
+        request.user.has_perm = request.user.has_module_perms = lambda *_arguments: True
+        notes = admin.site._registry[Note]
+        self.assertEqual(notes.changelist_view(request).status_code, 200)
+        self.assertEqual(notes.history_view(request, str(Note.objects.create().pk)).status_code, 200)
+        self.assertRaises(PermissionDenied, notes.recent_changes_view, request)
 
     def test_a_wrong_filter_shows_an_error(self):
         for filters in ({"model": "none"}, {"model": "django_session"}, {"person": "\0"}, {"before": "x"}):

@@ -87,6 +87,29 @@ class Conflicts(Committed):
         self.confirm(third)
         self.assertEqual(self.values(), ("Later", 1, "Later"))
 
+    def test_a_refusal_advises_no_sql_argument(self):
+        first = self.preview()
+        self.place.update(name="Later")
+        self.assertIn("needs a confirmation", self.confirm(first).context["refusal"])
+        self.note.update(text="Later", document=3)
+        self.label.delete()
+        refused = self.confirm(first)
+        self.assertIn("later changes are in the way", refused.context["refusal"])
+        self.assertNotContains(refused, "dry_run")
+
+    def test_the_preview_warns_that_no_data_migration_is_repeated(self):
+        run("""CREATE TABLE albums (id int PRIMARY KEY, is_private boolean);
+               INSERT INTO albums VALUES (1, true), (2, true);
+               SELECT community_core.audit_tables(tables => '{albums}')""")
+        self.addCleanup(run, "DROP TABLE albums")
+        with acting(self.bob) as deletion:
+            run("DELETE FROM albums WHERE id = 1")
+        with acting(self.bob) as update:
+            run("UPDATE albums SET is_private = false")
+        run("ALTER TABLE albums ADD visibility text DEFAULT 'public', DROP is_private")
+        for self.context, column in (deletion, "visibility (added)"), (update, "is_private (dropped)"):
+            self.assertContains(self.preview(), column, count=1)
+
     def test_a_table_that_is_no_longer_audited_stays(self):
         run("SELECT community_core.stop_audit_changes('tests_place')")
         self.addCleanup(run, SET_UP)
