@@ -5,7 +5,8 @@
 
 use super::utf8;
 use pgrx::PgSqlErrorCode::{
-    ERRCODE_EXCLUSION_VIOLATION, ERRCODE_FOREIGN_KEY_VIOLATION, ERRCODE_UNIQUE_VIOLATION,
+    ERRCODE_CHECK_VIOLATION, ERRCODE_EXCLUSION_VIOLATION, ERRCODE_FOREIGN_KEY_VIOLATION,
+    ERRCODE_UNIQUE_VIOLATION,
 };
 use pgrx::pg_sys::ErrorContextCallback;
 use pgrx::{pg_guard, pg_sys};
@@ -34,7 +35,8 @@ impl Drop for PreviousCallback {
 }
 
 /// Runs `work`. If it violates a foreign key, a unique index or an exclusion constraint, the error
-/// gets any `detail` below its own, and the `hint` unless it has one.
+/// gets any `detail` below its own, and the `hint` unless it has one. A violated CHECK gets only a
+/// hint that comes without a `detail`, because the detail lists the conflicts of the other kinds.
 pub fn with_advice<T>(detail: Option<&str>, hint: &str, work: impl FnOnce() -> T) -> T {
     let mut advice = ViolationAdvice {
         detail: detail.map(|text| utf8::to_server(text) as _),
@@ -64,10 +66,11 @@ unsafe extern "C-unwind" fn add_advice(advice: *mut c_void) {
     // which these functions require. CopyErrorData must not run in ErrorContext, and `with_advice`
     // runs in a transaction. The two setters copy their NUL-terminated arguments.
     unsafe {
-        if !violations.contains(&geterrcode()) {
+        let advice = &*advice.cast::<ViolationAdvice>();
+        let is_check = geterrcode() == ERRCODE_CHECK_VIOLATION as c_int;
+        if !(violations.contains(&geterrcode()) || is_check && advice.detail.is_none()) {
             return;
         }
-        let advice = &*advice.cast::<ViolationAdvice>();
         let memory = pg_sys::MemoryContextSwitchTo(pg_sys::CurTransactionContext);
         let error = pg_sys::CopyErrorData();
         pg_sys::MemoryContextSwitchTo(memory);

@@ -24,7 +24,7 @@ SELECT test.equal(preview('postings'), 'postings 1 {amount} reverted; postings 2
 SELECT test.fails('SET CONSTRAINTS ALL IMMEDIATE', '23503');
 INSERT INTO postings VALUES (4, 0);
 COMMIT;
-SELECT test.equal(count(*), 0, 'faults of the log') FROM verify_audit_log('public_audit.audit_log') WHERE fault IS NOT NULL;
+SELECT test.equal(count(*), 0, 'faults of the log') FROM verify_audit();
 
 CALL later('1', 'UPDATE postings SET amount = -7 WHERE id = 2; UPDATE postings SET amount = 2 WHERE id = 3');
 SELECT test.fails(revert('postings', dry_run => true), '23514', 'do not balance');

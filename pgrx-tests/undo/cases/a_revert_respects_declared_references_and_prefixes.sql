@@ -3,6 +3,7 @@
 \ir ../reverting.sql
 SELECT format('GRANT CREATE ON DATABASE %I TO authenticated', current_database()) \gexec
 GRANT CREATE ON SCHEMA public TO authenticated;
+GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA community_core TO authenticated;
 SET ROLE authenticated;
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE shop_orders (id int PRIMARY KEY, user_id int REFERENCES users);
@@ -32,4 +33,4 @@ INSERT INTO users VALUES (1), (2);
 INSERT INTO events VALUES (1, 1, 1, 'other');
 CALL mistake('0', 'UPDATE events SET host = 2, guest = 2');
 DELETE FROM users WHERE id = 1;
-SELECT test.holds(preview ~ 'events 1 [^;]*(parent missing|erased)', preview) FROM preview('events');
+SELECT test.equal(preview('events'), 'events 1 {guest} partly reverted; events 1 {host} parent missing');

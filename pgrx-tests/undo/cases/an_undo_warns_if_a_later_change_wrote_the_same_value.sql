@@ -34,4 +34,12 @@ SELECT undo() AS undo \gset
 UPDATE repairs SET note = NULL WHERE id = 9;
 UPDATE repairs SET note = 'wrong' WHERE id = 9;
 \set said `psql -XAtq -c :'undo' 2>&1`
-SELECT test.holds(:'said' ~ '^WARNING: [^\n]*same values again[^\n]*: 9\n', :'said');
+SELECT test.holds(:'said' ~ '^WARNING: [^\n]*same result[^\n]*: 9\n', :'said');
+
+-- A deleted row is entered again by hand, and then deleted on purpose.
+CALL mistake('0', 'DELETE FROM repairs WHERE id = 5');
+SELECT revert('repairs') AS revert \gset
+INSERT INTO repairs VALUES (5);
+DELETE FROM repairs WHERE id = 5;
+\set said `psql -XAtq -c :'revert' 2>&1`
+SELECT test.holds(:'said' ~ '^WARNING: [^\n]*same result[^\n]*: 5\n', :'said');

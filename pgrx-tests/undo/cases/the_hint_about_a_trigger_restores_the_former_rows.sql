@@ -4,6 +4,7 @@
 \ir ../reverting.sql
 SELECT format('GRANT CREATE ON DATABASE %I TO authenticated', current_database()) \gexec
 GRANT CREATE ON SCHEMA public TO authenticated;
+GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA community_core TO authenticated;
 SET ROLE authenticated;
 CREATE TABLE bills (id int PRIMARY KEY, status text, paid_at timestamptz, note text, updated_at timestamptz);
 CREATE TABLE albums (id int PRIMARY KEY, photo_count int DEFAULT 0);
@@ -52,6 +53,10 @@ SELECT test.holds(:'said' ~ '^WARNING:  column "paid_at" of public.bills', :'sai
 INSERT INTO albums VALUES (1);
 INSERT INTO photos VALUES (1, 1), (2, 1);
 CALL mistake('0', 'DELETE FROM albums; DELETE FROM photos');
+BEGIN;
+ALTER TABLE albums ADD CHECK (photo_count <= 2);
+SELECT test.fails(revert('albums'), '23514', 'DISABLE TRIGGER "Tally"');
+ROLLBACK;
 SELECT test.equal(state, '55000'), hinted(hint, revert('albums')) AS hint FROM refusal(revert('albums')) \gset
 \set said `psql -XAtq -c :'hint' 2>&1`
 SELECT test.holds(:'said' !~ 'WARNING|ERROR' AND (SELECT photo_count FROM albums) = 2, :'said');

@@ -175,7 +175,9 @@ impl WrittenTable {
         staying: Option<&StayingRows>,
     ) -> bool {
         let Some(wrong) = &history.after_request else {
-            return false;
+            // The request deleted the row, so look for a later deletion.
+            let is_deletion = |[old, new]: &[PackedRow; 2]| !old.is_empty() && new.is_empty();
+            return history.edits.iter().any(is_deletion);
         };
         let kept = staying.map_or(&[][..], |staying| staying.json_keys_of(&row.id));
         self.written_columns(row).any(|name| {
