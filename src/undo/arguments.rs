@@ -134,7 +134,7 @@ impl UndoArguments {
             for item in skip {
                 if let Some(table) = names.find(item) {
                     arguments.skip.push(table);
-                } else if is_confirmation(item) {
+                } else if item.strip_prefix("check of ").is_some_and(is_confirmation) {
                     arguments.confirmations.push(item.clone());
                 } else if let Some(table) = arguments.find_in_entries(layout, entry_ids, item) {
                     arguments.skip.push(table);
@@ -284,13 +284,13 @@ impl LogTableNames {
     }
 }
 
-/// Checks whether an item of `skip` has the form of a confirmation in `confirmations.rs`.
-fn is_confirmation(item: &str) -> bool {
-    let Some(subject) = item.strip_prefix("check of ") else {
-        return false;
-    };
-    let count = subject.strip_suffix(" consents");
-    subject.starts_with("tree ") || count.is_some_and(|count| count.parse::<u64>().is_ok())
+/// Checks whether an item has the form `11 consents` or `tree public.pages`.
+pub fn is_confirmation(item: &str) -> bool {
+    match item.split_once(' ') {
+        Some(("tree", _)) => true,
+        Some((count, "consent" | "consents")) => count.parse::<u64>().is_ok(),
+        _ => false,
+    }
 }
 
 fn qualified(table: &RelationName) -> String {

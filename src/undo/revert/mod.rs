@@ -23,7 +23,7 @@ pub mod overview;
 pub mod repeated_changes;
 pub mod target_rule;
 
-use super::arguments::{SET_NULL, UndoRequest};
+use super::arguments::{SET_NULL, UndoRequest, is_confirmation};
 use super::call::{self, UndoResult};
 use super::outcome::{ChangeWeight, UndoneRow};
 use super::planning::stay::StayReason;
@@ -117,12 +117,7 @@ fn refusal(result: &UndoResult, lines: &[RevertLine]) -> Option<ErrorReport> {
 /// `confirm_with`.
 pub fn require_known_confirmations(items: &[String]) {
     for item in items {
-        let is_known = match item.split_once(' ') {
-            Some(("tree", _)) => true,
-            Some((count, "consent" | "consents")) => count.parse::<u64>().is_ok(),
-            _ => item == PARTIAL || item.starts_with(SET_NULL),
-        };
-        if !is_known {
+        if !(item == PARTIAL || item.starts_with(SET_NULL) || is_confirmation(item)) {
             error::raise(errors::unknown_confirmation(item));
         }
     }
