@@ -21,6 +21,7 @@ use crate::undo::planning::stay::{StayCause, StayReason};
 use crate::undo::planning::target::{UndoTarget, WritePurpose};
 use crate::undo::planning::write::{UndoWrite, by_table};
 use crate::undo::reading::packed_row::PackedRow;
+use crate::undo::warnings::SentWarnings;
 use crate::undo::writing::bookkeeping::{self, BookkeepingValues};
 use pgrx::PgSqlErrorCode;
 use pgrx::pg_sys::{self, panic::ErrorReport};
@@ -400,13 +401,14 @@ pub fn probe_possible_conflicts(
 /// so may an unaudited column, such as a password that a trigger hashes, and a `tsvector`, which
 /// triggers derive from other values.
 ///
-/// Returns the written timestamps, such as `paid_at`, that a trigger has set to the current time.
-pub fn read_back<'a>(
+/// Only warns if a trigger has set a written timestamp, such as `paid_at`, to the current time.
+pub fn read_back(
     target: &UndoTarget,
-    writes: &'a [UndoWrite],
+    writes: &[UndoWrite],
     triggers: &FiredTriggers,
+    sent: &SentWarnings,
     conflicts: &mut Conflicts,
-) -> BTreeSet<&'a str> {
+) {
     let mut columns = BTreeSet::from_iter(&target.key);
     columns.extend(writes.iter().flat_map(|write| write.columns.iter()));
     let columns: Vec<_> = columns.into_iter().cloned().collect();
@@ -496,19 +498,18 @@ pub fn read_back<'a>(
     }
 
     // Accept an unexpected value in a timestamp or `version` column only if a trigger maintains it.
-    let mut stamped = BTreeSet::new();
     for (name, writes) in doubts {
         let rows: Vec<_> = writes.iter().map(|write| &write.wanted).collect();
-        for (write, is_set) in writes
+        let are_set = bookkeeping::is_set_by_trigger(target, &rows, name);
+        let is_time = target.columns[name].bookkeeping == Some(Bookkeeping::TriggerTime);
+        if is_time && are_set.contains(&true) {
+            triggers.warn(sent, target, name);
+        }
+        for (write, _) in writes
             .into_iter()
-            .zip(bookkeeping::is_set_by_trigger(target, &rows, name))
+            .zip(are_set)
+            .filter(|(_, is_set)| !is_set)
         {
-            if is_set {
-                if target.columns[name].bookkeeping == Some(Bookkeeping::TriggerTime) {
-                    stamped.insert(name);
-                }
-                continue;
-            }
             if write.possible_conflicts.iter().any(|one| one == name) {
                 add_later_change(target, write, name, conflicts);
             } else if conflicts.is_empty() {
@@ -516,5 +517,4 @@ pub fn read_back<'a>(
             }
         }
     }
-    stamped
 }

@@ -13,10 +13,10 @@ use crate::undo::planning::column::Bookkeeping;
 use crate::undo::planning::target::UndoTarget;
 use crate::undo::planning::write::{UndoWrite, by_table};
 use crate::undo::reading::packed_row::PackedRow;
+use crate::undo::warnings::SentWarnings;
 use pgrx::pg_sys::{self, panic::ErrorReport};
-use rustc_hash::FxBuildHasher;
-use std::collections::BTreeSet;
-use std::hash::BuildHasher;
+use std::collections::BTreeMap;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 /// The application's triggers that the writes of one transaction can fire.
 pub struct FiredTriggers(Vec<ApplicationTrigger>);
@@ -58,75 +58,45 @@ impl FiredTriggers {
         }
     }
 
-    /// Reads the rows to update, if a trigger could change them. Call this before the writes.
-    pub fn unwritten_values<'a>(
+    pub fn warn(&self, sent: &SentWarnings, target: &UndoTarget, column: &str) {
+        sent.warn_once(self.advise(errors::set_by_trigger(&target.name, column)));
+    }
+
+    /// Returns a checksum for each target's index and column, over the updated rows whose UPDATE
+    /// does not set that column. If it differs after the writes, a trigger has changed the column.
+    /// `key` selects a row's primary key before or after its write.
+    pub fn unwritten_checksums(
         &self,
-        targets: &'a [UndoTarget],
+        targets: &[UndoTarget],
         writes: &[UndoWrite],
-    ) -> Vec<UnwrittenValues<'a>> {
+        key: fn(&UndoWrite) -> &PackedRow,
+    ) -> BTreeMap<(usize, String), u64> {
+        let mut checksums = BTreeMap::new();
         if self.0.is_empty() {
-            return Vec::new();
+            return checksums;
         }
-        let read = |(table, target)| UnwrittenValues::read(table, target, writes);
-        targets.iter().enumerate().map(read).collect()
-    }
-}
 
-/// Detects that a trigger changes a column which an UPDATE of the undo does not set.
-pub struct UnwrittenValues<'a> {
-    target: &'a UndoTarget,
-    /// The indexes of the table's UPDATEs among all writes.
-    updates: Vec<usize>,
-    columns: Vec<String>,
-    /// For each UPDATE, a hash of each column's value, because the rows can be large.
-    hashes: Vec<Vec<u64>>,
-}
+        let hasher = BuildHasherDefault::<DefaultHasher>::default();
+        for (table, own) in by_table(writes) {
+            let target = &targets[table];
+            let mut columns = target.audited();
+            columns.retain(|name| {
+                target.is_restored_exactly(name)
+                    && target.columns[name].bookkeeping != Some(Bookkeeping::TriggerVersion)
+            });
+            let is_update = |write: &&UndoWrite| write.operation == Operation::Update;
+            let updates: Vec<_> = own.iter().filter(is_update).collect();
+            let keys: Vec<_> = updates.iter().map(|write| key(write)).collect();
 
-impl<'a> UnwrittenValues<'a> {
-    fn read(table: usize, target: &'a UndoTarget, writes: &[UndoWrite]) -> Self {
-        let mut updates: Vec<_> = (0..writes.len()).collect();
-        updates.retain(|i| writes[*i].table == table && writes[*i].operation == Operation::Update);
-        let mut columns = target.audited();
-        columns.retain(|name| {
-            target.is_restored_exactly(name)
-                && target.columns[name].bookkeeping != Some(Bookkeeping::TriggerVersion)
-        });
-
-        let mut hashes = vec![Vec::new(); updates.len()];
-        let keys: Vec<_> = updates.iter().map(|i| &writes[*i].expected).collect();
-        target.each_image(&keys, &columns, "", &mut |index, row| {
-            hashes[index] = columns.iter().map(|name| hash_of(&row, name)).collect()
-        });
-        UnwrittenValues {
-            target,
-            updates,
-            columns,
-            hashes,
-        }
-    }
-
-    /// Returns the columns that have changed in a row whose UPDATE did not set them, each with the
-    /// table. Call this after the writes.
-    pub fn changed_columns(&self, writes: &[UndoWrite]) -> Vec<(&'a UndoTarget, &str)> {
-        let mut changed = BTreeSet::new();
-        let keys: Vec<_> = self.updates.iter().map(|i| &writes[*i].wanted).collect();
-        let mut compare = |index: usize, row: PackedRow| {
-            let written = &writes[self.updates[index]].columns;
-            for (name, before) in self.columns.iter().zip(&self.hashes[index]) {
-                if hash_of(&row, name) != *before && !written.contains(name) {
-                    changed.insert(name.as_str());
+            target.each_image(&keys, &columns, "", &mut |index, row| {
+                for name in &columns {
+                    if !updates[index].columns.contains(name) {
+                        let checksum = checksums.entry((table, name.clone())).or_default();
+                        *checksum ^= hasher.hash_one((index, row.get(name)));
+                    }
                 }
-            }
-        };
-        self.target
-            .each_image(&keys, &self.columns, "", &mut compare);
-        changed
-            .into_iter()
-            .map(|name| (self.target, name))
-            .collect()
+            });
+        }
+        checksums
     }
-}
-
-fn hash_of(row: &PackedRow, column: &str) -> u64 {
-    FxBuildHasher.hash_one(row.get(column))
 }

@@ -265,7 +265,7 @@ impl UndoWriter {
             .collect();
 
         let triggers = FiredTriggers::of(targets, writes);
-        let unwritten = triggers.unwritten_values(targets, writes);
+        let unwritten = triggers.unwritten_checksums(targets, writes, |write| &write.expected);
 
         let limits = self.limits.affected_by(targets, writes);
         let late_columns = limits.late_columns(targets, writes);
@@ -312,15 +312,15 @@ impl UndoWriter {
         statements::complete_inserts(targets, writes, &late_columns);
 
         let mut conflicts = Conflicts::default();
-        let mut stamped = Vec::new();
         for ((table, own), before) in by_table(writes).zip(before) {
             match before {
-                None => {
-                    let target = &targets[table];
-                    for name in live_rows::read_back(target, own, &triggers, &mut conflicts) {
-                        stamped.push((target, name));
-                    }
-                }
+                None => live_rows::read_back(
+                    &targets[table],
+                    own,
+                    &triggers,
+                    &self.sent,
+                    &mut conflicts,
+                ),
                 Some(_) if !conflicts.is_empty() => (),
                 Some(before) if equal_rows(table, own) >= Some(before + own.len()) => (),
                 Some(_) => error::raise(triggers.advise(errors::refused_table(
@@ -331,10 +331,11 @@ impl UndoWriter {
         }
         conflicts.raise_any(arguments);
 
-        let changed = unwritten.iter().flat_map(|one| one.changed_columns(writes));
-        for (target, name) in stamped.into_iter().chain(changed) {
-            let report = errors::set_by_trigger(&target.name, name);
-            self.sent.warn_once(triggers.advise(report));
+        for (column, after) in triggers.unwritten_checksums(targets, writes, |write| &write.wanted)
+        {
+            if unwritten.get(&column) != Some(&after) {
+                triggers.warn(&self.sent, &targets[column.0], &column.1);
+            }
         }
         for (table, own) in by_table(writes) {
             warnings::of_values(&self.sent, &targets[table], own);
