@@ -90,11 +90,11 @@ class Conflicts(Committed):
     def test_a_refusal_advises_no_sql_argument(self):
         first = self.preview()
         self.place.update(name="Later")
-        self.assertIn("needs a confirmation", self.confirm(first).context["refusal"])
+        self.assertIn("tick its boxes", self.confirm(first).context["refusal"])
         self.note.update(text="Later", document=3)
         self.label.delete()
         refused = self.confirm(first)
-        self.assertIn("later changes are in the way", refused.context["refusal"])
+        self.assertIn("First undo the later changes", refused.context["refusal"])
         self.assertNotContains(refused, "dry_run")
 
     def test_the_preview_warns_that_no_data_migration_is_repeated(self):

@@ -9,14 +9,11 @@ from django.db import DatabaseError, connections
 
 from ..database import query
 
-# These refusals of revert_changes advise SQL arguments, such as dry_run. The admin shows a new preview with them instead.
-PLAIN_REFUSALS = {
-    "the revert must be confirmed": "Nothing was changed, because the undo needs a confirmation. Check the new preview.",
-    "none of the remaining changes": "Nothing was changed, because later changes are in the way. Undo these first.",
-    "none of the changes to the target": (
-        "Nothing was changed, because the change that the request was about cannot be undone. "
-        "To undo the other changes, choose “No particular model”."
-    ),
+# The hints of these refusals advise SQL arguments, such as dry_run, so the admin has its own.
+ADMIN_HINTS = {
+    "the revert must be confirmed": "Nothing was changed. Check the new preview, and tick its boxes.",
+    "none of the remaining changes": "First undo the later changes that are in the way.",
+    "none of the changes to the target": "To undo the other changes anyway, choose “No particular model” in the preview.",
 }
 
 
@@ -27,7 +24,10 @@ def explain(diagnostic: Any) -> str:
 def reason_of(error: DatabaseError) -> str:
     diagnostic = getattr(error.__cause__, "diag", None)
     reason = (diagnostic and explain(diagnostic)) or str(error)
-    return next((text for beginning, text in PLAIN_REFUSALS.items() if reason.startswith(beginning)), reason)
+    for beginning, hint in ADMIN_HINTS.items():
+        if reason.startswith(beginning):
+            return f"{reason.splitlines()[0]}\n{hint}"
+    return reason
 
 
 @contextmanager
