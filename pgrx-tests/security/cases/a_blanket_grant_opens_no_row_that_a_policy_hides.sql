@@ -92,8 +92,9 @@ FROM test.revealing() name;
 -- A log stays readable for backups, so status() has to report the grant.
 SET ROLE authenticated;
 SELECT test.equal(array_agg(name ORDER BY name), '{audit_log}', 'what a member reads') FROM test.revealing() name;
+-- Without a module, community_state has no row-level security either, so that the database's owner can dump it.
 SET ROLE pg_read_all_data;
-SELECT test.equal(array_agg(name ORDER BY name), '{audit_log}', 'what pg_read_all_data reads') FROM test.revealing() name;
+SELECT test.equal(array_agg(name ORDER BY name), '{audit_log, erasure, waiting_erasure}', 'what pg_read_all_data reads') FROM test.revealing() name;
 
 SET ROLE blanket_owner;
 SELECT test.holds(count(*) > 0, 'status() reports the readers of the log')
