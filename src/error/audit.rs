@@ -205,9 +205,9 @@ errors! {
     log_is_audited(table: &str) ERRCODE_INVALID_TABLE_DEFINITION,
         "table {table} cannot become an audit log while it is audited, because the copies of its entries could not be erased",
         "Call community_core.stop_audit_changes({table}) first." quoting table;
-    bypassed_by_parent(table: &str, parent: &str) ERRCODE_WARNING,
+    bypassed_by_parent(table: &str, parent: &str, call: &str) ERRCODE_WARNING,
         "writes to {table} through its parent table {parent} are not logged",
-        "Audit the parent with community_core.audit_changes({parent})." quoting parent;
+        "Audit the parent with community_core.{call}.";
     empty_checkpoint() ERRCODE_INVALID_PARAMETER_VALUE,
         "the checkpoint is empty, so nothing can be compared with it",
         "Pass the text that community_core.audit_checkpoint returned.";

@@ -1,6 +1,7 @@
 //! Implements [`FeatureSpec`] for a recording: the triggers that write a table's changes to an
 //! audit log. The shared code calls it to validate the triggers and to adapt them to migrations.
 
+use super::secrets::audit_tables_call;
 use super::{follow, gap, mapping};
 use crate::attachment::cause::Cause;
 use crate::attachment::feature::{
@@ -163,17 +164,7 @@ impl FeatureHooks for Recording {
             && self.changes_only
             && super::unfilled::unfilled_columns(table, self, &excluded).is_empty()
         {
-            let name = &table.name.relation;
-            let excluded: Vec<_> = excluded
-                .iter()
-                .map(|column| format!("{name}.{column}"))
-                .collect();
-            return Some(format!(
-                "audit_tables({}, {}, exclude => {}, log => {log})",
-                text_array([name]),
-                quote_literal(&table.name.schema),
-                text_array(&excluded)
-            ));
+            return Some(audit_tables_call(table, &excluded, &log));
         }
 
         let erasable = if self.erasable {

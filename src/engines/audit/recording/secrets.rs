@@ -104,6 +104,22 @@ pub fn warn_after_migration(table: &Table, recording: &Recording) {
     secrets::warn(table, "the audit log", columns);
 }
 
+/// Returns the call of `audit_tables` that audits `table` without the columns `excluded`. `log`
+/// is an SQL literal.
+pub fn audit_tables_call(table: &Table, excluded: &[String], log: &str) -> String {
+    let name = &table.name.relation;
+    let excluded: Vec<_> = excluded
+        .iter()
+        .map(|column| format!("{name}.{column}"))
+        .collect();
+    format!(
+        "audit_tables({}, {}, exclude => {}, log => {log})",
+        text_array([name]),
+        quote_literal(&table.name.schema),
+        text_array(&excluded)
+    )
+}
+
 /// Returns the two statements that `status()` suggests for a suspect: one excludes it (or stops
 /// auditing, if it is in the primary key), and one accepts it.
 pub fn fixes(table: &Table, log: Oid, column: &str) -> Vec<Fix> {
