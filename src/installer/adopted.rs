@@ -174,7 +174,8 @@ pub fn set_access(table: Oid, value: Option<&str>) {
 
 /// Returns the first change to the module in `schema` by which the owner may have restricted
 /// access, and which `install_module()` would undo. That includes a changed function, because a
-/// policy may call it, and a changed table, which may force row-level security.
+/// policy may call it, a changed table, which may force row-level security, and a changed default,
+/// such as `private` for `spaces.visibility`.
 pub fn first_restriction(schema: &str) -> Option<String> {
     use ObjectKind::*;
     let recorded = objects(schema, ObjectOrigin::Module);
@@ -182,7 +183,7 @@ pub fn first_restriction(schema: &str) -> Option<String> {
     let mut differences = compare(&recorded, &found).into_iter();
     let restriction = differences.find(|one| match one.key.kind {
         Grant | FunctionGrant | Policy | View => true,
-        Table | Function | Trigger => one.what == Deviation::Changed,
+        Table | Default | Function | Trigger => one.what == Deviation::Changed,
         _ => false,
     });
 

@@ -26,7 +26,7 @@ fn ask_before_reset(schema: &str, fixes: &mut Vec<Fix>) {
         && let Some(first) = adopted::first_restriction(schema)
     {
         let condition = format!(
-            "if revoked grants and changed policies may be reset too, such as {first} (verify_module() lists them all)"
+            "if revoked grants and your other changes may be reset too, such as {first} (verify_module() lists them all)"
         );
         *fixes = vec![Fix::choice(condition, &repair.sql)];
     }

@@ -15,11 +15,12 @@ SELECT format('ALTER TABLE %s DISABLE TRIGGER %I', tgrelid::regclass, tgname) FR
 SELECT DISTINCT hint FROM community_core.status() WHERE level = 'error' \gexec
 SELECT test.equal(hint, NULL), test.holds(NOT has_table_privilege('authenticated', 'forum.community_post_likes', 'INSERT')) FROM test.rules;
 
--- A narrowed or dropped policy, a changed function and forced row-level security count too.
+-- A narrowed or dropped policy, a changed function or default, and forced row-level security count too.
 :repair;
 DROP FUNCTION forum.unread_posts;
 SELECT 'BEGIN', change, $$SELECT test.holds(hint ~ '^SELECT ''[^\n]*''\n/\* .*install_module.*\*/$', hint) FROM test.rules$$, 'ROLLBACK'
 FROM unnest(ARRAY['ALTER POLICY community_posts_select_member ON forum.community_posts USING (false)',
                   'DROP POLICY community_posts_select_member ON forum.community_posts',
                   'ALTER FUNCTION forum.feed SET work_mem = ''1MB''',
+                  'ALTER TABLE forum.community_resources ALTER access SET DEFAULT ''premium''',
                   'ALTER TABLE forum.community_posts FORCE ROW LEVEL SECURITY']) AS change \gexec
