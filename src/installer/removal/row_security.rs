@@ -21,8 +21,9 @@ pub fn restore(
     theirs: &SchemaDescription,
 ) {
     let has_new_policy = theirs.of_kind(ObjectKind::Policy).any(|(key, definition)| {
+        let conditions = definition.split_once(" (").map(|(_, rest)| rest);
         let keeps_all_rows =
-            KEPT_ACCESS.contains(&key.name.as_str()) && definition.ends_with("(true)");
+            KEPT_ACCESS.contains(&key.name.as_str()) && conditions == Some("true)");
         key.relation == relation && !keeps_all_rows && before.get(key) != Some(definition)
     });
     let former_grants: Vec<_> = before

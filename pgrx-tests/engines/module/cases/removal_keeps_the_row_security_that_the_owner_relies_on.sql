@@ -3,7 +3,7 @@
 \ir ../ordinary_owner.sql
 CREATE TABLE community_posts (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), author_id uuid NOT NULL, content text NOT NULL, author_ip inet);
 INSERT INTO community_posts (author_id, content) VALUES (test.id(1), 'Seeds'), (test.id(2), 'Soil');
-GRANT SELECT ON community_posts TO :"reader";
+GRANT SELECT, UPDATE ON community_posts TO :"reader";
 SELECT community_core.install_module('forum', 'public');
 
 SELECT 'SAVEPOINT change', change, $$SELECT community_core.remove_module('public')$$,
@@ -15,6 +15,7 @@ FROM (VALUES
     ('SELECT', :'reader', 2, 2),
     ($$GRANT SELECT ON community_posts TO anon; CREATE POLICY soil ON community_posts TO anon USING (content = 'Soil')$$, 'anon', 1, 2),
     ('GRANT SELECT (content) ON community_posts TO pg_monitor', 'pg_monitor', 0, 2),
+    ($$ALTER POLICY update_as_before ON community_posts USING (content = 'Soil') WITH CHECK (true)$$, :'reader', 2, 2),
     ($$ALTER POLICY select_as_before ON community_posts USING (content = 'Soil')$$, :'reader', 1, 1)
 ) AS changes (change, role, seen, former) \gexec
 
