@@ -21,4 +21,15 @@ SELECT test.equal(count(*), 0, 'grants on the schema in a repair') FROM communit
 
 SELECT substring(detail FROM 'run (SELECT .*)') FROM plan WHERE detail ~ 'grants on single columns \(id\)' \gexec
 SELECT test.holds(has_table_privilege('authenticated', 'board.community_posts', 'SELECT'), 'the call in the warning opens the table');
+
+-- Releases before 0.13.0 opened such a table without the option, and stored that as "given".
+CREATE TEMP VIEW reported AS SELECT hint FROM community_core.status()
+WHERE (check_name, level) = ('module_access', 'warn') AND detail ~ 'had grants on single columns';
+SELECT test.equal(count(*), 0, 'warnings after the owner has opened the table') FROM reported;
+UPDATE community_state.module_object SET name = 'given' WHERE (schema, kind, relation) = ('board', 'access', 'community_posts');
+SELECT test.equal(count(*), 1, 'warnings about a table that an older release opened') FROM reported;
+SELECT hint FROM reported \gexec
+SELECT test.equal(count(*), 0, 'warnings after the hint') FROM reported;
+SELECT test.equal(array_agg(attname::text), '{id}', 'readable columns after the hint') FROM pg_attribute
+WHERE attrelid = 'board.community_posts'::regclass AND has_column_privilege('authenticated', attrelid, attnum, 'SELECT');
 ROLLBACK;

@@ -31,3 +31,14 @@ SELECT hint, test.equal(value, 1), test.holds(detail ~ 'viewer') FROM community_
 SELECT test.equal(count(*), 1, 'the unchanged hint gives nobody a role') FROM profiles WHERE role = 'viewer';
 SELECT test.equal(count(*), 3) FROM organization_members;
 SELECT test.equal(count(*), 0) FROM community_core.status() WHERE check_name = 'adopted_rows';
+
+-- That hint would also reset a narrowed policy, so it is then only offered in a comment.
+SET session_replication_role = replica;
+DELETE FROM organization_members WHERE role = 'viewer';
+RESET session_replication_role;
+SELECT format('ALTER POLICY %I ON customers USING (false)', policyname) FROM pg_policies WHERE tablename = 'customers' AND qual IS NOT NULL \gexec
+SELECT hint FROM community_core.status() WHERE check_name = 'adopted_rows' \gset
+:hint;
+SELECT test.equal(bool_and(qual = 'false'), true, 'the policies stay narrow') FROM pg_policies WHERE tablename = 'customers';
+SELECT substring(:'hint' FROM '/\* .*: (SELECT .*) \*/') \gexec
+SELECT test.equal(count(*), 3, 'memberships after the offered call') FROM organization_members;
