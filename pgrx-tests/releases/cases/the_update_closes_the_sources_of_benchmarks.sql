@@ -11,7 +11,22 @@ ALTER VIEW founders.irs_by_group_source RESET (security_invoker);
 UPDATE founders.irs_by_group_benchmark SET k = 10;
 GRANT SELECT ON staff, wages, of_view_source, of_view_consents TO authenticated;
 
+-- The owner of a third benchmark may no longer create objects in its schema.
+SELECT 'CREATE ROLE salaries_owner' WHERE to_regrole('salaries_owner') IS NULL \gexec
+CREATE SCHEMA closed;
+GRANT USAGE, CREATE ON SCHEMA closed TO salaries_owner;
+GRANT USAGE ON SCHEMA community_core TO salaries_owner;
+GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA community_core TO salaries_owner;
+SET ROLE salaries_owner;
+CREATE TABLE closed.staff (id integer PRIMARY KEY, pay integer, shares boolean);
+CREATE VIEW closed.wages WITH (security_invoker) AS TABLE closed.staff;
+SELECT community_core.benchmark_table('closed.pay', 'closed.wages', 'id', 'pay', 'shares');
+SELECT 'CREATE OR REPLACE VIEW closed.pay_source AS ' || regexp_replace(pg_get_viewdef('closed.pay_source'), 'COALESCE\(([a-z_.]+), false\)', '\1') \gexec
+RESET ROLE;
+REVOKE CREATE ON SCHEMA closed FROM salaries_owner;
+
 ALTER EXTENSION community_core UPDATE;
+SELECT test.equal(reloptions, '{security_invoker=true}') FROM pg_class WHERE oid = 'closed.pay_source'::regclass;
 SELECT test.equal(array_agg(reloptions[1]), '{security_invoker=true,security_invoker=true}') FROM pg_class WHERE relname IN ('of_view_source', 'irs_by_group_source');
 SELECT test.equal(pg_get_viewdef('of_view_source'), :'current'), test.equal(k, 10, 'k') FROM founders.irs_by_group_benchmark;
 SELECT test.equal(contributors, 20, 'published people') FROM of_view;
