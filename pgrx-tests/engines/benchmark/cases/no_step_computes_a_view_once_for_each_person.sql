@@ -6,16 +6,7 @@ INSERT INTO members SELECT n, 'town ' || n % 2, 3000 + n * 37 % 2000, jsonb_buil
 CREATE TABLE answers (id serial PRIMARY KEY, member_id integer NOT NULL REFERENCES members, agreed boolean, amount integer);
 CREATE INDEX ON answers (member_id, id);
 INSERT INTO answers (member_id, agreed, amount) SELECT id, id % 7 > 0, wage FROM members;
-CREATE SEQUENCE reads;
-CREATE FUNCTION counted(id integer) RETURNS boolean LANGUAGE plpgsql IMMUTABLE AS $$ BEGIN RETURN nextval('public.reads') > 0; END $$;
-CREATE PROCEDURE reads_at_most(most bigint, statement text) LANGUAGE plpgsql AS $$
-DECLARE
-    before bigint := nextval('reads');
-BEGIN
-    EXECUTE statement;
-    COMMIT;
-    PERFORM test.holds(currval('reads') - before BETWEEN 1 AND most, format('%s read %s rows', statement, currval('reads') - before));
-END $$;
+\ir ../reads.sql
 CREATE VIEW ranked WITH (security_invoker) AS
 SELECT m.id, town, wage, agreed FROM members m LEFT JOIN (
     SELECT *, row_number() OVER (PARTITION BY member_id ORDER BY id DESC) AS place FROM answers WHERE counted(id)) a ON member_id = m.id AND place = 1;

@@ -88,7 +88,10 @@ pub fn from_source(benchmark: &PublishedBenchmark) -> Truths {
     );
     let query = by_combination(&anonymous::exclude(name, &bins));
     rewrite::lock_and_read(&rewrite::relations_of_view(name.required(SOURCE)), || {
-        let truths = by_group(benchmark, name.rows(&query, &[], combination));
+        let truths = by_group(
+            benchmark,
+            name.read_many(|| name.rows(&query, &[], combination)),
+        );
         with_outside(benchmark, truths)
     })
 }
@@ -173,7 +176,7 @@ pub fn with_outside(benchmark: &PublishedBenchmark, mut truths: Truths) -> Truth
          WHERE ends_outside"
     );
 
-    collect_rows(&query, &[], |row| {
+    let keep = |row: &Record| {
         for group in benchmark.groups_of(&row.value(1)) {
             let truth = truths.entry(group).or_default();
             if row.value(3) {
@@ -182,7 +185,8 @@ pub fn with_outside(benchmark: &PublishedBenchmark, mut truths: Truths) -> Truth
                 truth.superseded.push(row.value(2));
             }
         }
-    });
+    };
+    name.read_many(|| collect_rows(&query, &[], keep));
     truths
 }
 

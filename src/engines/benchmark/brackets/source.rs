@@ -156,7 +156,7 @@ impl<'a> SourceBrackets<'a> {
             array::of(cooldowns.iter().map(|(_, end)| *end)),
         ];
 
-        let run = || query::for_each(&query.sql(template), &arguments, read);
+        let run = || name.read_many(|| query::for_each(&query.sql(template), &arguments, read));
         let quietly = || with_settings(&[(c"client_min_messages", "error")], run);
         failure::attempt_to_read(quietly)
             .map_err(|_| errors::failing_source(&name.view(), &name.sql("<source>")))

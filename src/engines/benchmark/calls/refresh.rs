@@ -124,10 +124,8 @@ impl Refresh<'_> {
         queue::flush();
         let reports = self.take_reports(full);
         if anonymous::are_excluded(name) {
-            blocks.execute(
-                anonymous::ENQUEUE,
-                &[blocks.id_type.array(reports.changed.as_ref())],
-            );
+            let changed = blocks.id_type.array(reports.changed.as_ref());
+            name.read_many(|| blocks.execute(anonymous::ENQUEUE, &[changed]));
         }
 
         let before = self.sizes();
@@ -298,7 +296,7 @@ impl Refresh<'_> {
         let mut left = Vec::new();
         let mut touched = Vec::new();
         let mut ambiguous = Vec::new();
-        collect_rows(&statement, &arguments, |row| {
+        let keep = |row: &Record| {
             let list = if row.value(3) {
                 &mut ambiguous
             } else {
@@ -306,7 +304,9 @@ impl Refresh<'_> {
             };
             list.extend(id_type.read(row));
             touched.extend(row.get::<i32>(2));
-        });
+        };
+        self.name
+            .read_many(|| collect_rows(&statement, &arguments, keep));
         self.count_ambiguous(reports.changed.as_ref(), &ambiguous);
 
         blocks.execute(sql::RESTORE_COOLDOWNS, &[changed()]);

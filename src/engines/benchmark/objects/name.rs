@@ -17,6 +17,7 @@ use crate::pg::catalog::{self, quote_ident};
 use crate::pg::limited::MemoryGrowth;
 use crate::pg::query::{self, Record, Uncached, Unpinned};
 use crate::pg::role_switch::RoleSwitch;
+use crate::pg::transaction::rewrite;
 use crate::text::template;
 use crate::{error, pg, settings};
 use pgrx::prelude::*;
@@ -88,6 +89,10 @@ const WITHOUT_REFUSALS_IN_ROW: &str = "
         SELECT subject, value, bucket, observed_at, dimensions, true AS enabled, false AS is_outside FROM <source> AS source
         UNION ALL SELECT person::<source_id>, NULL, NULL, NULL, NULL, false, false FROM <answers> AS answer WHERE NOT coalesce(enabled, true)
     ) AS answer) AS person WHERE consents)";
+
+/// Checks whether one of the views $1 has a window function, GROUP BY or DISTINCT.
+const COMBINES_ROWS: &str = "
+SELECT bool_or(ev_action::text ~ ':hasWindowFuncs true|:(group|distinct)Clause [(]') FROM pg_rewrite WHERE ev_class = ANY ($1)";
 
 /// Each placeholder with its SQL for a benchmark with series, and its SQL for one without.
 const SERIES_PLACEHOLDERS: [(&str, &str, &str); 5] = [
@@ -240,6 +245,22 @@ impl BenchmarkName {
             Some(_) => WITHOUT_REFUSALS,
             None => "<source>",
         }
+    }
+
+    /// Runs `work`, which reads `<consenting>` for many people. The planner expects few rows from a
+    /// consent view with `row_number() = 1`, and a nested loop would compute it for each person.
+    /// A loop that cannot be avoided gets a huge cost, which must not start the JIT compiler.
+    pub fn read_many<T>(&self, work: impl FnOnce() -> T) -> T {
+        let combines_rows = |consent: ConsentRelation| {
+            let views = || rewrite::relations_of_view(consent.relation.oid);
+            consent.is_view()
+                && !consent.is_in_source_row
+                && query::is_true(COMBINES_ROWS, &[views().into()])
+        };
+        if !self.consent().is_some_and(combines_rows) {
+            return work();
+        }
+        pg::context::with_settings(&[(c"enable_nestloop", "off"), (c"jit", "off")], work)
     }
 
     /// Describes the one row that has all of a person's data, if the benchmark still has the form

@@ -89,7 +89,8 @@ impl SourceScan {
         let inside = name.sql(&fill_placeholder(&query, "is_outside", "NULL"));
         let has_view = name.consent().is_some_and(|consent| consent.is_view());
         let settings: &[_] = if has_view { &[] } else { &[WITHOUT_ROW_COST] };
-        let run = |query| with_settings(settings, || Self::of_query(blocks, query));
+        let run =
+            |query| name.read_many(|| with_settings(settings, || Self::of_query(blocks, query)));
         if !blocks.is_bounded() {
             return run(&inside);
         }
