@@ -31,8 +31,9 @@ use crate::pg::transaction::rewrite;
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
-/// Creates or changes the benchmark, and returns its watched tables.
-pub fn create(definition: &BenchmarkDefinition) -> Vec<Watched> {
+/// Creates or changes the benchmark, and returns its watched tables. `ids_differ` is the result of
+/// [`transition::compare_ids`].
+pub fn create(definition: &BenchmarkDefinition, ids_differ: Option<bool>) -> Vec<Watched> {
     check(definition);
     let (schema, table) = BenchmarkName::parse(definition.name);
     let consent = definition.consent.unwrap_or_else(|| {
@@ -105,7 +106,8 @@ pub fn create(definition: &BenchmarkDefinition) -> Vec<Watched> {
             }
         });
 
-        let has_other_ids = exists && transition::has_other_ids(&name, &tables);
+        let has_other_ids =
+            exists && ids_differ.unwrap_or_else(|| transition::has_other_ids(&name, &tables));
         let missed_changes = with_settings(|| {
             triggers::create(
                 definition.category,

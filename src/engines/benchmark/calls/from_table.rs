@@ -95,8 +95,10 @@ pub fn create(request: TableRequest, purpose: CreatePurpose) -> Vec<(String, i64
         .block_everybody(name.own_consent_view())
         .acquire();
     as_owner(benchmark.table.owner, || {
+        let ids_differ = transition::compare_ids(&name, &benchmark.table, &benchmark.subject);
         let consent = benchmark.create_consent_view(&name);
-        create::create(&benchmark.definition(given_name, consent, CreatePurpose::Publish));
+        let definition = benchmark.definition(given_name, consent, CreatePurpose::Publish);
+        create::create(&definition, ids_differ);
         benchmark.refresh_and_count(&name, &name)
     })
 }
@@ -269,7 +271,7 @@ impl TableBenchmark {
             let view = trial.view();
             let consent = self.create_consent_view(&trial);
             let definition = self.definition(&view, consent, CreatePurpose::DryRun);
-            let tables = create::create(&definition);
+            let tables = create::create(&definition, None);
             if let Some(existing) = name.oid("") {
                 for option in &OPTIONS {
                     let value = options::stored(existing, option.name);
@@ -281,9 +283,12 @@ impl TableBenchmark {
             if name.oid("benchmark").is_none() {
                 return states;
             }
-            let keeps_blocks =
-                !definition.invalidates_blocks(name) && !transition::has_other_ids(name, &tables);
-            if cooldown::has_blocks(name) && (!keeps_blocks || lacks_published(name, &trial)) {
+            let has_other_ids = transition::compare_ids(name, &self.table, &self.subject)
+                .unwrap_or_else(|| transition::has_other_ids(name, &tables));
+            let keeps_blocks = !definition.invalidates_blocks(name) && !has_other_ids;
+            if cooldown::has_blocks(name) && (!keeps_blocks || lacks_published(name, &trial))
+                || has_other_ids && cooldown::is_remembered(name)
+            {
                 errors::would_start_cooldown(&name.view()).report(PgLogLevel::WARNING);
             }
             if keeps_blocks && includes_withheld(name, &trial) {

@@ -5,17 +5,18 @@
 //! members of a suppressed block are excluded for a *cooldown* of 30 days.
 
 use super::views;
-use crate::attachment::stored_rules;
+use crate::attachment::{stored_rules, table::Table};
 use crate::engines::benchmark::brackets::{self, edges::Edges};
 use crate::engines::benchmark::changes::cooldown;
 use crate::engines::benchmark::objects::name::{BenchmarkName, SOURCE};
 use crate::engines::benchmark::objects::triggers::{self, Watched};
 use crate::engines::benchmark::over_view::failure;
 use crate::error;
-use crate::pg::catalog::constraints;
-use crate::pg::catalog::lookup::RelationName;
+use crate::pg::catalog::lookup::{self, RelationName};
+use crate::pg::catalog::{Column, constraints, quote_ident};
 use crate::pg::query::{self, Snapshot, snapshot};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use crate::pg::trees::projection::Projection;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
@@ -24,6 +25,24 @@ use std::collections::BTreeSet;
 /// because a changed value may stay published anyway.
 const CHECKSUM: &str = "
 SELECT sum(hashtextextended(ROW(subject, dimensions)::text COLLATE \"C\", 0))::text FROM <consenting> AS source";
+
+/// If `subject` replaces another column of the same target, checks whether their ids differ in any
+/// row. This overrules [`has_other_ids`], because the triggers move to a column that takes the name
+/// of theirs. Call it before `<name>_consents` is replaced, which still reads the former column.
+pub fn compare_ids(name: &BenchmarkName, target: &Table, subject: &Column) -> Option<bool> {
+    let former = Projection::of_view(name.own_consent_view()?)?;
+    let number = former.copied_column("user_id")?;
+    if former.table != target.oid || number == subject.number {
+        return None;
+    }
+    let differs = format!(
+        "SELECT bool_or({}::text COLLATE \"C\" <> {}::text) FROM {}",
+        quote_ident(&lookup::column_name(target.oid, number)?),
+        quote_ident(&subject.name),
+        target.name
+    );
+    attempt_unless_locked(|| query::value(&differs, &[])).ok()?
+}
 
 /// Checks whether the triggers on `tables` would identify people by other ids than the benchmark's
 /// present triggers, as after a move from `members.id` to `profiles.id`. The stored cooldowns would
@@ -67,7 +86,7 @@ pub fn require_latest_people(name: &BenchmarkName) {
     }
     let read = || failure::attempt_to_read(|| query::value::<String>(&name.sql(CHECKSUM), &[]));
     // `New` makes the transaction's last write visible.
-    if Snapshot::New.run(|| read() != Snapshot::Latest.run(read)) {
+    if name.read_many(|| Snapshot::New.run(|| read() != Snapshot::Latest.run(read))) {
         error::raise(error::benchmark::newer_people(&name.view()));
     }
 }
@@ -104,7 +123,7 @@ pub fn report_changed_values(name: &BenchmarkName, former: &str, current: &str) 
              GROUP BY person, series HAVING max(old) <> max(new)) AS changed"
     );
     // The call may be replacing a query that fails. Its values are then assumed to differ.
-    if attempt_unless_locked(|| query::is_true(&differs, &[])) != Ok(false) {
+    if attempt_unless_locked(|| name.read_many(|| query::is_true(&differs, &[]))) != Ok(false) {
         report.report(level);
     }
 }
