@@ -68,10 +68,11 @@ pub fn note_write(trigger: &PgTrigger) {
 }
 
 /// Runs `work`, which makes `write`. Afterwards `lastval()` returns what it did before, or 0 if it
-/// was undefined. The spare sequence is missing before ALTER EXTENSION UPDATE, and `work` then only
-/// runs.
+/// was undefined. `work` only runs if the spare sequence is missing, as before ALTER EXTENSION
+/// UPDATE, or if a read-only transaction, which may write temporary tables, cannot use it.
 pub fn keep<T>(write: FeatureWrite, work: impl FnOnce() -> T) -> T {
-    if !IS_KEEPING.get() || !write.may_call_nextval() {
+    // SAFETY: reads a variable of this backend.
+    if !IS_KEEPING.get() || unsafe { pg_sys::XactReadOnly } || !write.may_call_nextval() {
         return work();
     }
     let Some(spare) = catalog::find_named(c"community_core", c"last_value_keeper") else {
