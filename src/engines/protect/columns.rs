@@ -23,6 +23,7 @@ use crate::pg::rows::partition_move;
 use crate::pg::rows::row::{StoredColumn, TriggerTuple, is_same};
 use crate::pg::rows::upsert::WriteKind;
 use crate::pg::transaction::rollback::{self, Forget};
+use crate::pg::writer;
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, PgRelation};
 use rustc_hash::FxHashMap;
@@ -101,14 +102,16 @@ pub fn protect<'a>(
     let user = catalog::current_user();
     let (old, new) = TriggerTuple::old_and_new(trigger);
     let mut new = new?;
-    // Track the owner's moves too. A foreign key's ON UPDATE CASCADE moves a row as the owner, and
-    // its AFTER triggers then fire as the client.
+    let is_owner = catalog::has_privileges_of(user, protected.owner);
+    // Track the owner's moves only inside a trigger, because tracking evaluates defaults. There, a
+    // foreign key's ON UPDATE CASCADE moves a row as the owner, and its AFTER triggers then fire as
+    // the client.
     let is_moved = if identity.is_before {
-        protected.note_move(trigger, &new)
+        (!is_owner || writer::trigger_depth() > 1) && protected.note_move(trigger, &new)
     } else {
         protected.take_move(&new)
     };
-    if is_moved || catalog::has_privileges_of(user, protected.owner) {
+    if is_moved || is_owner {
         return Some(new.into_result());
     }
 
