@@ -197,15 +197,10 @@ impl<'a> NameResolver<'a> {
         self.uses.roles.push(ObjectRole { object, role });
     }
 
-    /// Records that the marked column `name` has the property `role`, such as `immutable`. A column
-    /// that replaces a dropped one simply inherits the property, so that is not recorded.
+    /// Records that the marked column `name` has the property `role`, such as `immutable`.
     pub fn note_mark(&mut self, name: &str, role: &str) {
         let table = self.now.oid;
-        let holders = self.history.columns.get(&(table, name.to_owned()));
-        let exists = |number: &i16| lookup::column_name(table, *number).is_some();
-        if holders.into_iter().flatten().all(exists)
-            && let Some(number) = lookup::column_number(table, name)
-        {
+        if let Some(number) = lookup::column_number(table, name) {
             self.note_role((table, number), role.to_owned());
         }
     }
