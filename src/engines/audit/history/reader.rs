@@ -311,7 +311,13 @@ impl HistoryReader {
                 "false".to_owned()
             }
         };
-        [Source::Key, Source::OldKey].map(test).join(" OR ")
+        // The index on the key also has the table's name, unlike that on the previous key.
+        let is_of_table = self.layout.is_named(&self.timeline.aliases);
+        format!(
+            "{} AND {is_of_table} OR {}",
+            test(Source::Key),
+            test(Source::OldKey)
+        )
     }
 
     /// Returns SQL that checks whether `image` contains one of the parameters from $2 on, which are

@@ -12,15 +12,19 @@
 //! they run under the caller's search path, which the log's policies may need.
 
 /// Reads the entries that have the row's key in `record_id` or `old_record_id`.
+///
+/// Here and in [`UNMOVED`], `IS TRUE` keeps the table's name from being an index condition by
+/// itself. Without statistics, the planner would expect it to match fewer entries than the key.
 pub const KEYED: &str = "
 SELECT <facts>, r.before, r.after, true, <may_move> AND <had_key>, <may_move> AND <has_key>
 FROM ONLY <log> l, LATERAL (SELECT <old>, <new>) r (before, after)
-WHERE (<is_wanted>) AND <id> IS NOT NULL AND <is_of_table>";
+WHERE (<is_wanted>) AND <id> IS NOT NULL AND (<is_of_table>) IS TRUE";
 
 /// Reads the row's entries and all unkeyed entries of the table, without searching in images. The
 /// result is usable only if it contains no unkeyed entry and no change of the key. Needs only `$1`.
 pub const UNMOVED: &str = "
-SELECT <facts>, <old>, <new>, true, false, false FROM ONLY <log> l WHERE (<is_wanted> OR <id> IS NULL) AND <is_of_table>";
+SELECT <facts>, <old>, <new>, true, false, false FROM ONLY <log> l
+WHERE (<is_wanted> OR <id> IS NULL AND <is_of_table>) AND (<is_of_table>) IS TRUE";
 
 /// Checks whether the table has any unkeyed entry. Most tables have none, so that [`HAS_UNKEYED`]
 /// and [`UNKEYED`] need not run.
