@@ -294,8 +294,11 @@ impl<'a> Undo<'a> {
             // has had an INSERT since, and contains a row equal to a deleted one. Under REPEATABLE
             // READ, only the latest snapshot shows the rows of a concurrent undo that we waited
             // for.
-            let has_equal_row =
-                || keyless::count(&target, &writes, |column| !column.is_bookkeeping_by_name()) > 0;
+            let has_equal_row = || {
+                keyless::count(&target, &writes, |_, column| {
+                    !column.is_bookkeeping_by_name()
+                }) > 0
+            };
             let has_insert = || {
                 let inserts = self.latest_without_key(Operation::Insert, self.time);
                 inserts.get(&table.oid) > Some(&last)

@@ -16,12 +16,12 @@ use std::collections::BTreeSet;
 pub fn count(
     target: &UndoTarget,
     writes: &[UndoWrite],
-    is_compared: fn(&TargetColumn) -> bool,
+    is_compared: impl Fn(&str, &TargetColumn) -> bool,
 ) -> usize {
     let mut columns = target.audited();
     columns.retain(|name| {
         let column = &target.columns[name];
-        is_compared(column)
+        is_compared(name, column)
             && !column.is_computed()
             && writes.iter().all(|write| write.wanted.has(name))
     });

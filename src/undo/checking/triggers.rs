@@ -5,6 +5,7 @@
 //! restores that status. A trigger that counts `photos` adds them to the restored count of their
 //! album. The table's owner can avoid both by disabling the trigger for the call.
 
+use super::keyless;
 use crate::engines::audit::{Operation, table_name};
 use crate::error::undo as errors;
 use crate::pg::catalog::quote_ident;
@@ -60,6 +61,27 @@ impl FiredTriggers {
 
     pub fn warn(&self, sent: &SentWarnings, target: &UndoTarget, column: &str) {
         sent.warn_once(self.advise(errors::set_by_trigger(&target.name, column)));
+    }
+
+    /// Warns about each timestamp that differs in the restored rows of a table without a primary
+    /// key. The caller has verified their other columns.
+    pub fn warn_of_keyless_stamps(
+        &self,
+        sent: &SentWarnings,
+        target: &UndoTarget,
+        writes: &[UndoWrite],
+    ) {
+        for (stamp, column) in &target.columns {
+            if self.0.is_empty() || column.bookkeeping != Some(Bookkeeping::TriggerTime) {
+                continue;
+            }
+            let restored = keyless::count(target, writes, |name, column| {
+                name == stamp || column.bookkeeping.is_none()
+            });
+            if restored < writes.len() {
+                self.warn(sent, target, stamp);
+            }
+        }
     }
 
     /// Returns a checksum for each target's index and column, over the updated rows whose UPDATE

@@ -256,8 +256,11 @@ impl UndoWriter {
         // Rows without a primary key cannot be read back. Count the rows with the restored values
         // before and after the writes instead: each INSERT must add one.
         let equal_rows = |table: usize, own: &[UndoWrite]| {
-            let count =
-                || keyless::count(&targets[table], own, |column| column.bookkeeping.is_none());
+            let count = || {
+                keyless::count(&targets[table], own, |_, column| {
+                    column.bookkeeping.is_none()
+                })
+            };
             targets[table].key.is_empty().then(count)
         };
         let before: Vec<_> = by_table(writes)
@@ -322,7 +325,9 @@ impl UndoWriter {
                     &mut conflicts,
                 ),
                 Some(_) if !conflicts.is_empty() => (),
-                Some(before) if equal_rows(table, own) >= Some(before + own.len()) => (),
+                Some(before) if equal_rows(table, own) >= Some(before + own.len()) => {
+                    triggers.warn_of_keyless_stamps(&self.sent, &targets[table], own)
+                }
                 Some(_) => error::raise(triggers.advise(errors::refused_table(
                     &targets[table].name,
                     "a trigger changed or removed a restored row",
