@@ -55,3 +55,14 @@ pub fn is_type_of(other: &str, column: &str) -> bool {
             .strip_prefix(&stem[..])
             .is_some_and(|rest| rest.len() <= 1)
 }
+
+/// Checks whether `other` is named like any column that says which table the id `column` refers to.
+/// For `target_id`, these include `target_type`, `target_kind` and `target_ct_id`.
+pub fn selects_table_of(other: &str, column: &str) -> bool {
+    let endings = ["type", "ct", "kind", "model", "class", "table"];
+    let mut other = stem(other).unwrap_or_else(|| words(other));
+    let ending = other.pop_if(|last| endings.contains(&last.as_str()));
+    // A column that is only called `type` or `kind` describes its own row.
+    ending.is_some_and(|ending| ending == "ct" || !other.is_empty())
+        && stem(column).is_some_and(|own| role(&own) == role(&other))
+}

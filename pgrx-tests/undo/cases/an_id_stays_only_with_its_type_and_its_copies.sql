@@ -27,3 +27,14 @@ SELECT test.equal(array_agg(thread_id), '{1, 1, 1, 1, 1}'), test.equal((SELECT t
 CALL mistake('0', 'UPDATE notes SET content_type_id = 2, thread_id = 2 WHERE id = 1');
 UPDATE notes SET object_id = 9 WHERE id = 1;
 SELECT test.equal(preview('notes'), 'notes 1 {content_type_id} changed since; notes 1 {thread_id} partly reverted');
+
+-- A type column can have other names, also if the table that it selects is not audited.
+CREATE TABLE actions (id int PRIMARY KEY, target_ct_id int REFERENCES django_content_type, target_id int, assigned_object_type_id int,
+                      assigned_object_id int, source_kind int, source_id int, ct_id int, object_id int, kind int);
+INSERT INTO actions VALUES (1, 2, 1, 1, 1, 1, 1, 1, 1, 1);
+DROP TABLE app_post;
+SELECT audit_tables();
+CALL mistake('0', 'UPDATE actions SET (target_ct_id, assigned_object_type_id, source_kind, ct_id, kind) = (1, 2, 2, 2, 2)');
+UPDATE actions SET (target_id, assigned_object_id, source_id, object_id) = (3, 3, 3, 3);
+SELECT lines(revert('actions', '{partial}'));
+SELECT test.equal(actions::text, '(1,1,3,2,3,2,3,2,3,1)') FROM actions;

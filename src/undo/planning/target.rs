@@ -17,7 +17,7 @@ use crate::pg::catalog::constraints;
 use crate::pg::catalog::{self, column_value, columns, lookup, operators, quote_ident};
 use crate::pg::query::{self, Record, Repeated, Snapshot};
 use crate::pg::role_switch::RoleSwitch;
-use crate::text::generic_key::{self, is_content_type_of, is_type_of};
+use crate::text::generic_key::{self, selects_table_of};
 use crate::undo::guards;
 use crate::undo::reading::packed_row::PackedRow;
 use pgrx::pg_sys::panic::ErrorReport;
@@ -198,10 +198,7 @@ impl UndoTarget {
         let names = || self.columns.keys();
         for id in names().filter(|name| generic_key::stem(name).is_some()) {
             let belongs = |name: &&String| {
-                *name == id
-                    || is_type_of(name, id)
-                    || is_content_type_of(name, id)
-                    || is_named_like_copy(name, id)
+                *name == id || selects_table_of(name, id) || is_named_like_copy(name, id)
             };
             if self.may_keep(id) {
                 groups.push(names().filter(belongs).cloned().collect());
