@@ -12,71 +12,77 @@ use std::collections::{BTreeMap, BTreeSet};
 /// an INSERT.
 pub type ImagePair<'a> = [Option<&'a Image>; 2];
 
-/// The value of each column, or `None` while the row does not exist. Unknown columns are absent.
-pub type RowState<'a> = BTreeMap<&'a str, Option<&'a str>>;
+/// The JSON text of each column's value. Unknown columns are omitted.
+pub type RowState<'a> = BTreeMap<&'a str, &'a str>;
+
+/// The value of each column while the row does not exist. No JSON text is empty.
+pub const ABSENT: &str = "";
 
 /// Limits the backtracking to this many steps times the number of changes. The search then gives up
 /// and keeps the logged order, so that contradictory changes cannot take exponential time.
 const TRIES: usize = 200;
 
-/// Returns the indexes of the changes in an order in which each one's old values match the row.
-/// Prefers the given order, and keeps it if none is found. Advances `state` from the row before the
-/// changes to the row after them.
-pub fn column_trail<'a>(changes: &[ImagePair<'a>], state: &mut RowState<'a>) -> Vec<usize> {
-    let order = if changes.len() > 1
-        && let Some(found) = search(changes, start(changes, state))
-    {
-        found
-    } else {
-        (0..changes.len()).collect()
-    };
-    for index in &order {
-        state.extend(moves(changes[*index]).map(|(column, [_, to])| (column, to)));
-    }
-    order
+/// What a row's changes reveal about it, whatever their order is.
+#[derive(Default)]
+pub struct NetChange<'a> {
+    pub before: RowState<'a>,
+    pub after: RowState<'a>,
+    /// The columns that went from A to B and back, each with the values that it had. Any of them
+    /// can have been the first, so `before` and `after` omit these columns.
+    pub round_trips: BTreeMap<&'a str, Vec<&'a str>>,
 }
 
-/// Returns the values of the changed columns before all `changes`, given the row `end` after them.
-/// `end` is `None` if the row was deleted.
-pub fn state_before<'a>(changes: &[ImagePair<'a>], end: Option<&'a Image>) -> RowState<'a> {
-    let columns = changes.iter().copied().flat_map(moves);
-    let last = columns.filter_map(|(column, _)| match end {
-        Some(row) => Some((column, Some(row.get(column)?.as_str()))),
-        None => Some((column, None)),
-    });
-    start(changes, &last.collect())
+impl<'a> NetChange<'a> {
+    /// A column's first value is the one that the changes replace more often than they write it,
+    /// and its last value is the one that they write more often.
+    pub fn of(changes: &[ImagePair<'a>]) -> NetChange<'a> {
+        let mut surplus = BTreeMap::<_, BTreeMap<_, i64>>::new();
+        for (column, [from, to]) in changes.iter().copied().flat_map(moves) {
+            let counts = surplus.entry(column).or_default();
+            *counts.entry(from).or_default() += 1;
+            *counts.entry(to).or_default() -= 1;
+        }
+
+        let mut net = NetChange::default();
+        for (column, counts) in surplus {
+            if counts.len() > 1 && counts.values().all(|more| *more == 0) {
+                net.round_trips.insert(column, counts.into_keys().collect());
+            } else {
+                let count = |value: &&&str| counts[**value];
+                net.before.extend(
+                    counts
+                        .keys()
+                        .max_by_key(count)
+                        .map(|value| (column, *value)),
+                );
+                net.after.extend(
+                    counts
+                        .keys()
+                        .min_by_key(count)
+                        .map(|value| (column, *value)),
+                );
+            }
+        }
+        net
+    }
 }
 
 /// Returns each column of a change with its old and new value.
-fn moves(images: ImagePair<'_>) -> impl Iterator<Item = (&str, [Option<&str>; 2])> {
+fn moves(images: ImagePair<'_>) -> impl Iterator<Item = (&str, [&str; 2])> {
     let columns = images[0].or(images[1]).into_iter().flat_map(Image::keys);
     columns.map(move |column| {
-        let values = images.map(|image| Some(image?.get(column)?.as_str()));
-        (column.as_str(), values)
+        let values = images.map(|image| image?.get(column));
+        (
+            column.as_str(),
+            values.map(|value| value.map_or(ABSENT, String::as_str)),
+        )
     })
 }
 
-/// Returns each column's initial value: the one that the changes replace more often than they write
-/// it. A column that goes from A to B and back has no such value. It gets its value in `before` if
-/// a change replaces that, and is omitted otherwise.
-fn start<'a>(changes: &[ImagePair<'a>], before: &RowState<'a>) -> RowState<'a> {
-    let mut start = RowState::new();
-    let mut surplus = BTreeMap::<_, i64>::new();
-    for (column, [from, to]) in changes.iter().copied().flat_map(moves) {
-        *surplus.entry((column, from)).or_default() += 1;
-        *surplus.entry((column, to)).or_default() -= 1;
-        if before.get(column) == Some(&from) {
-            start.insert(column, from);
-        }
-    }
-    surplus.retain(|_, more| *more > 0);
-    start.extend(surplus.into_keys());
-    start
-}
-
-/// Searches depth first for an order in which each change's old values match the row, starting from
-/// `state`. A column that `state` lacks matches any old value.
-fn search<'a>(changes: &[ImagePair<'a>], mut state: RowState<'a>) -> Option<Vec<usize>> {
+/// Returns the indexes of the changes in an order in which each one's old values match the row, if
+/// a depth-first search finds one. Prefers the given order. `state` is the row before the changes,
+/// and a column that it lacks matches any old value.
+pub fn column_trail<'a>(changes: &[ImagePair<'a>], mut state: RowState<'a>) -> Option<Vec<usize>> {
     let mut left = BTreeSet::from_iter(0..changes.len());
     // The index of each change chosen so far, with the values that it overwrote in `state`, which
     // backtracking restores.

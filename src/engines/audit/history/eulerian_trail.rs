@@ -5,9 +5,8 @@
 use std::collections::{BTreeMap, VecDeque};
 
 /// Returns the indexes of the `[from, to]` steps in a connected order, if there is one: `[1, 0]`
-/// for `[[b, c], [a, b]]`. Prefers the given order. If the steps form a cycle through `start`, it
-/// begins there.
-pub fn find<S: Ord + Copy>(steps: &[[S; 2]], start: Option<S>) -> Option<Vec<usize>> {
+/// for `[[b, c], [a, b]]`. Prefers the given order.
+pub fn find<S: Ord + Copy>(steps: &[[S; 2]]) -> Option<Vec<usize>> {
     let mut leaving = BTreeMap::<S, VecDeque<usize>>::new();
     let mut surplus = BTreeMap::<S, i64>::new();
     for (index, [from, to]) in steps.iter().enumerate() {
@@ -20,9 +19,7 @@ pub fn find<S: Ord + Copy>(steps: &[[S; 2]], start: Option<S>) -> Option<Vec<usi
         .iter()
         .find(|(_, more)| **more > 0)
         .map(|(state, _)| *state);
-    let start = forced
-        .or(start.filter(|state| leaving.contains_key(state)))
-        .unwrap_or(steps.first()?[0]);
+    let start = forced.unwrap_or(steps.first()?[0]);
 
     let mut path = Vec::<usize>::new();
     let mut order = Vec::new();
@@ -49,20 +46,19 @@ mod trails {
     #[test]
     fn a_detour_comes_before_the_last_step() {
         assert_eq!(
-            find(&[[1, 3], [2, 1], [1, 2], [0, 1]], None),
+            find(&[[1, 3], [2, 1], [1, 2], [0, 1]]),
             Some(vec![3, 2, 1, 0])
         );
     }
 
     #[test]
-    fn a_round_trip_begins_at_the_known_state_or_else_keeps_its_order() {
-        assert_eq!(find(&[[2, 1], [1, 2]], Some(1)), Some(vec![1, 0]));
-        assert_eq!(find(&[[2, 1], [1, 2]], None), Some(vec![0, 1]));
+    fn a_round_trip_keeps_its_order() {
+        assert_eq!(find(&[[2, 1], [1, 2]]), Some(vec![0, 1]));
     }
 
     #[test]
     fn steps_with_a_gap_or_a_fork_have_no_order() {
-        assert_eq!(find(&[[0, 1], [2, 3]], None), None);
-        assert_eq!(find(&[[0, 1], [0, 2]], None), None);
+        assert_eq!(find(&[[0, 1], [2, 3]]), None);
+        assert_eq!(find(&[[0, 1], [0, 2]]), None);
     }
 }

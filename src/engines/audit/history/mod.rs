@@ -14,12 +14,14 @@ mod eulerian_trail;
 mod feed;
 pub(super) mod former_logs;
 mod instant;
+pub(super) mod live_row;
 pub(super) mod order;
 #[cfg(test)]
 mod properties;
 pub(super) mod reader;
 mod removals;
 mod replay;
+mod round_trips;
 mod row;
 pub mod spelling;
 mod statements;

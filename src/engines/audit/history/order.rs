@@ -7,13 +7,15 @@
 //! from 25 to 20.
 
 use super::audited_row::AuditedRow;
-use super::column_trail::{ImagePair, column_trail, state_before};
+use super::column_trail::{ImagePair, NetChange, column_trail};
 use super::eulerian_trail::find;
+use super::live_row;
 use super::reader::{HistoryReader, parsed};
-use crate::engines::audit::log::{KeyType, table_name};
-use crate::engines::audit::operation::Operation;
+use super::round_trips::{self, ChangeGroup, Period};
+use crate::engines::audit::log::{KeyType, Log, table_name};
 use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::{self, Image};
+use crate::engines::audit::reading::timeline::{ChangeKind, Timeline};
 use crate::pg::catalog::lookup;
 use crate::pg::owner_rights;
 use crate::pg::query;
@@ -32,13 +34,9 @@ pub fn changes(audited_row: &AuditedRow) -> Vec<LogEntry> {
 pub fn stored_changes(audited_row: &AuditedRow) -> Vec<LogEntry<StoredJsonb>> {
     let mut changes = audited_row.unparsed_changes();
     if audited_row.reader.log.key_type() == KeyType::Integer {
-        changes.sort_by_cached_key(|change| change.id.parse::<i64>().ok());
+        sort_as_logged(&audited_row.reader.log, &mut changes);
         let are_apart = changes.is_sorted_by(|one, next| !one.shares_transaction(next));
-        if are_apart
-            && changes
-                .iter()
-                .all(|change| change.operation != Operation::Truncate)
-        {
+        if are_apart && !changes.iter().any(LogEntry::is_truncation) {
             return changes;
         }
     }
@@ -57,8 +55,16 @@ pub fn stored_changes(audited_row: &AuditedRow) -> Vec<LogEntry<StoredJsonb>> {
 /// Sorts the changes, and drops each TRUNCATE unless the preceding change shows that this row
 /// existed, and may have been in the truncated table or partition.
 fn in_order(audited_row: &AuditedRow, mut changes: Vec<LogEntry>) -> Vec<LogEntry> {
-    order(&audited_row.reader, &mut changes, None);
     let reader = &audited_row.reader;
+    let mut truncations: Vec<_> = changes
+        .iter()
+        .filter(|one| one.is_truncation())
+        .cloned()
+        .collect();
+    sort_as_logged(&reader.log, &mut truncations);
+    let live = || live_row::final_values(reader, &audited_row.key.ids[0]);
+    order(reader, &mut changes, &truncations, live);
+
     let mut listed = Vec::<LogEntry>::new();
     for change in changes {
         let removes = |last: &LogEntry| {
@@ -69,104 +75,129 @@ fn in_order(audited_row: &AuditedRow, mut changes: Vec<LogEntry>) -> Vec<LogEntr
             let table = reader.table_of(&change);
             last.exists && table.is_some_and(|table| is_in_partition(reader, table, row.as_ref()))
         };
-        if change.operation != Operation::Truncate || listed.last().is_some_and(removes) {
+        if !change.is_truncation() || listed.last().is_some_and(removes) {
             listed.push(change);
         }
     }
     listed
 }
 
-/// Sorts the changes of one row, oldest first. A transaction that changes A to B and B to A has two
-/// possible orders. Earlier changes decide then, or else `end`: the row after the last change,
-/// which is `Some(None)` if it was deleted, and `None` if it is unknown.
-pub fn order(reader: &HistoryReader, changes: &mut [LogEntry], end: Option<Option<&Image>>) {
-    // Prefer integer ids, which are drawn while the row is locked, and so follow the order of the
-    // transactions' writes. An entry's time may be only the start of its transaction.
-    let is_numbered = reader.log.key_type() == KeyType::Integer;
-    if is_numbered {
-        changes.sort_by_cached_key(|change| change.id.parse::<i64>().ok())
-    } else {
-        changes.sort_by_key(|change| change.origin.time)
+/// Sorts the changes of one row, oldest first. [`link_columns`] describes the other arguments.
+pub fn order(
+    reader: &HistoryReader,
+    changes: &mut [LogEntry],
+    truncations: &[LogEntry],
+    live: impl FnOnce() -> Image,
+) {
+    // Without integer ids, whole images are also linked across transactions, whose times may be
+    // only those of their starts. Partial images cannot link transactions that changed different
+    // columns, so exact times are preferred for them.
+    let is_exact = reader.partial_until().is_some() && reader.layout.has_exact_times();
+    let needs_links = reader.log.key_type() != KeyType::Integer && !is_exact;
+    sort_as_logged(&reader.log, changes);
+    if needs_links {
+        changes.sort_by_key(|change| change.origin.time);
+        changes
+            .chunk_by_mut(LogEntry::shares_transaction)
+            .for_each(link);
     }
-
-    // With partial images, order the transactions by ids or exact times alone, because they may
-    // have changed different columns. Link by values only within each transaction.
-    if reader.partial_until().is_some() && (is_numbered || reader.layout.has_exact_times()) {
-        if !is_numbered {
-            changes.sort_by_key(|change| change.moment);
-        }
-        return link_columns(changes, end);
+    link_columns(&reader.log, &reader.timeline, changes, truncations, live);
+    if needs_links {
+        changes.split_mut(LogEntry::is_truncation).for_each(link);
     }
+}
 
-    let start = end.and_then(|end| {
-        if changes.len() < 2 {
-            return None;
-        }
-        let steps = all_images(changes)?;
-        Some(steps[find(&steps, Some(end))?[0]][0].cloned())
-    });
-    let mut state = start.as_ref().map(Option::as_ref);
-    for transaction in changes.chunk_by_mut(LogEntry::shares_transaction) {
-        link(transaction, state);
-        state = transaction
-            .last()
-            .map(|last| if last.exists { last.new.as_ref() } else { None });
-    }
-
-    if !is_numbered {
-        link(changes, None);
+/// Sorts by integer ids, which are drawn while the row is locked, and so follow the order of the
+/// transactions' writes. Sorts by time if the log has other ids.
+pub fn sort_as_logged<I>(log: &Log, changes: &mut [LogEntry<I>]) {
+    match log.key_type() {
+        KeyType::Integer => changes.sort_by_cached_key(|change| change.id.parse::<i64>().ok()),
+        _ => changes.sort_by_key(|change| change.moment),
     }
 }
 
 /// Checks whether `change` can have happened after `other`, by their integer ids or else their
 /// times. Serves entries that values cannot link, such as a TRUNCATE and an INSERT.
-pub fn may_follow(reader: &HistoryReader, change: &LogEntry, other: &LogEntry) -> bool {
-    match reader.log.key_type() {
+pub fn may_follow(log: &Log, change: &LogEntry, other: &LogEntry) -> bool {
+    match log.key_type() {
         KeyType::Integer => change.id.parse::<i64>().ok() > other.id.parse().ok(),
         _ => change.moment >= other.moment,
     }
 }
 
 /// Reorders the changes so that each old image equals the previous new image. Leaves them unchanged
-/// if there is no such order. `start` is the row before the first change, if known.
-fn link(changes: &mut [LogEntry], start: Option<Option<&Image>>) {
-    if changes.len() < 2 {
-        return;
-    }
-    if let Some(order) = all_images(changes).and_then(|steps| find(&steps, start)) {
+/// if there is no such order.
+fn link(changes: &mut [LogEntry]) {
+    if let Some(order) = all_images(changes).and_then(|steps| find(&steps)) {
         rearrange(changes, order);
     }
 }
 
 /// Reorders the changes within each transaction so that, column by column, each old value is the
-/// one last written. Works with partial images. `end` is the row after all changes, if known.
-pub fn link_columns(changes: &mut [LogEntry], end: Option<Option<&Image>>) {
-    let transactions = changes.chunk_by(LogEntry::shares_transaction);
-    if transactions
-        .clone()
-        .all(|transaction| transaction.len() < 2)
-    {
+/// one last written. Works with partial images. No change moves across a migration, or across one
+/// of the table's `truncations`, which are sorted oldest first.
+///
+/// A transaction that changes A to B and B to A has two possible orders. The row's other changes
+/// decide then, or else `live`, which returns the known values of the current row.
+pub fn link_columns(
+    log: &Log,
+    timeline: &Timeline,
+    changes: &mut [LogEntry],
+    truncations: &[LogEntry],
+    live: impl FnOnce() -> Image,
+) {
+    if changes.is_sorted_by(|one, next| !one.shares_transaction(next)) {
         return;
     }
 
-    let start = end.and_then(|end| Some(state_before(&all_images(changes)?, end)));
-    let mut state = start.unwrap_or_default();
-    let mut order = Vec::new();
-    for transaction in transactions {
-        let first = order.len();
-        match all_images(transaction) {
-            Some(pairs) => order.extend(
-                column_trail(&pairs, &mut state)
+    let period_at = |moment: i64, truncations: usize| {
+        let gaps = timeline.breaks.iter().filter(|one| {
+            matches!(one.kind, ChangeKind::Gap | ChangeKind::Pruned) && one.at < moment
+        });
+        Period {
+            version: timeline.columns.version(moment),
+            truncations,
+            gaps: gaps.count(),
+        }
+    };
+    let period = |change: &LogEntry| {
+        let earlier = truncations.partition_point(|one| may_follow(log, change, one));
+        period_at(change.moment.unwrap_or(i64::MAX), earlier)
+    };
+    let mut parts: Vec<_> = changes
+        .split_mut(LogEntry::is_truncation)
+        .flat_map(|part| {
+            part.chunk_by_mut(|one, next| {
+                one.shares_transaction(next) && period(one) == period(next)
+            })
+        })
+        .collect();
+
+    let groups: Vec<_> = parts
+        .iter()
+        .map(|part| ChangeGroup {
+            period: period(&part[0]),
+            net: all_images(part).map(|pairs| NetChange::of(&pairs)),
+        })
+        .collect();
+    let present = period_at(i64::MAX, truncations.len());
+    let starts = round_trips::starts(&timeline.columns, &groups, present, live);
+
+    for (part, start) in parts.iter_mut().zip(starts) {
+        if part.len() > 1
+            && let Some(pairs) = all_images(part)
+        {
+            let mut state = NetChange::of(&pairs).before;
+            state.extend(
+                start
                     .iter()
-                    .map(|index| first + index),
-            ),
-            None => {
-                state.clear();
-                order.extend(first..first + transaction.len());
+                    .map(|(name, value)| (name.as_str(), value.as_str())),
+            );
+            if let Some(order) = column_trail(&pairs, state) {
+                rearrange(part, order);
             }
         }
     }
-    rearrange(changes, order);
 }
 
 fn all_images(changes: &[LogEntry]) -> Option<Vec<ImagePair<'_>>> {

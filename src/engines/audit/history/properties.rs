@@ -1,7 +1,7 @@
 //! Seeded property tests that compare two algorithms with simple models: following columns through
 //! migrations, and ordering logged changes that contain only the changed columns.
 
-use super::column_trail::{RowState, column_trail, state_before};
+use super::column_trail::{NetChange, RowState, column_trail};
 use crate::engines::audit::log::note::ColumnChange;
 use crate::engines::audit::reading::columns::{ColumnHistory, ColumnMigration};
 use crate::engines::audit::reading::image::Image;
@@ -52,7 +52,7 @@ fn migrate(steps: &[(u8, u8)]) -> (Vec<Image>, ColumnHistory) {
 
 fn state(row: &Image) -> RowState<'_> {
     row.iter()
-        .map(|(name, value)| (name.as_str(), Some(value.as_str())))
+        .map(|(name, value)| (name.as_str(), value.as_str()))
         .collect()
 }
 
@@ -100,16 +100,22 @@ proptest! {
         let changes = Vec::from_iter(entries.iter().map(|(_, images)| images.each_ref().map(Some)));
         let mut touched = first.clone();
         touched.retain(|name, _| entries.iter().any(|(_, [old, _])| old.contains_key(name)));
-        prop_assert_eq!(state_before(&changes, Some(&last)), state(&touched));
+        let net = NetChange::of(&changes);
+        for (name, value) in state(&touched) {
+            if let Some(values) = net.round_trips.get(name) {
+                prop_assert!(values.contains(&value) && last[name] == value);
+            } else {
+                prop_assert_eq!([net.before[name], net.after[name]], [value, last[name].as_str()]);
+            }
+        }
 
-        let mut end = state(&first);
-        let mut order = column_trail(&changes, &mut end);
+        let mut order = column_trail(&changes, state(&first)).expect("the steps had an order");
         let mut row = first.clone();
         for (_, [old, new]) in order.iter().map(|place| &entries[*place]) {
             prop_assert!(old.iter().all(|(name, value)| row[name] == *value));
             row.extend(new.clone());
         }
-        prop_assert_eq!(end, state(&last));
+        prop_assert_eq!(row, last);
         order.sort();
         prop_assert!(order.into_iter().eq(0..entries.len()));
     }

@@ -47,7 +47,7 @@ impl Removals {
         let truncated = self
             .truncations
             .iter()
-            .filter(|one| order::may_follow(reader, one, latest))
+            .filter(|one| order::may_follow(&reader.log, one, latest))
             .filter_map(|one| reader.table_of(one));
         let truncated = truncated.map(|one| (RemovalExtent::Table(one), columns.present()));
         let noted = reader

@@ -9,19 +9,15 @@
 use super::audited_row::AuditedRow;
 use super::instant::Instant;
 use super::replay::Replay;
-use super::{order, spelling, table, version};
-use crate::engines::audit::log::ENTRY_SETTINGS;
+use super::{live_row, order, table, version};
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::reading::entry::LogEntry;
-use crate::engines::audit::reading::image::{self, Image};
+use crate::engines::audit::reading::image::Image;
 use crate::engines::audit::reading::timeline::ChangeKind;
-use crate::engines::audit::recording::{self, images};
 use crate::engines::audit::source::Source;
 use crate::error;
 use crate::pg::catalog::columns;
-use crate::pg::query::{self, Snapshot};
-use crate::pg::role_switch::RoleSwitch;
-use crate::pg::transaction::rewrite;
+use crate::pg::query::Snapshot;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 
@@ -85,7 +81,7 @@ fn rebuild(
         None => version > 0 || earlier.last().is_some_and(is_partial),
     };
     if !replay.has(&names) && (knows_names || !was_whole) {
-        replay.fill_from_later(later, since, || live_row(audited_row));
+        replay.fill_from_later(later, since, || visible_row(audited_row));
     }
     if knows_names && columns_since.is_some() && reader.is_current_log && replay.has(&names) {
         replay.values.retain(|name, _| names.contains(name));
@@ -148,29 +144,13 @@ fn warn_of_breaks(audited_row: &AuditedRow, changes: &[LogEntry], earlier: usize
 
 /// Returns the row as it is in the table now. Returns `None` unless the caller may read all rows of
 /// the table and the log, and the audit triggers are enabled and write to this log.
-fn live_row(audited_row: &AuditedRow) -> Option<Image> {
+fn visible_row(audited_row: &AuditedRow) -> Option<Image> {
     let reader = &audited_row.reader;
     let may_see = |table| table::access_error(table).is_none();
-    let is_usable = reader.is_current_log
-        && may_see(reader.table)
-        && may_see(reader.log.table)
-        && recording::is_on(reader.table);
-    if !is_usable {
+    if !(may_see(reader.table) && may_see(reader.log.table) && live_row::is_logged(reader)) {
         return None;
     }
-
-    rewrite::require_not_rewritten(&[reader.table]);
-    let columns = Snapshot::Latest.run(|| images::columns(reader.table, &reader.recording));
-    let sql = format!(
-        "SELECT r.\"audit image\"::text FROM {} r WHERE {}",
-        images::of_table(&table_name(reader.table), &columns),
-        spelling::has_key(audited_row)
-    );
-    let found = RoleSwitch::restricted(reader.owner)
-        .with_settings(&ENTRY_SETTINGS)
-        .run(|| query::values::<String>(&sql, &[]))
-        .pop();
-    image::parse(&found?)
+    live_row::read(reader, &audited_row.key)
 }
 
 /// Checks whether the logged JSON `value` is the null that release 0.5.0 wrote for a virtual

@@ -4,6 +4,7 @@
 use super::audited_row::AuditedRow;
 use crate::engines::audit::log::{ENTRY_SETTINGS, table_name};
 use crate::engines::audit::operation::Operation;
+use crate::engines::audit::reading::key::{KeyReader, RowKey};
 use crate::engines::audit::source::Source;
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, Column, quote_ident, quote_literal};
@@ -93,7 +94,7 @@ fn key_in_table(audited_row: &AuditedRow) -> Option<String> {
             _ => format!("jsonb_build_array({})::text", texts.join(", ")),
         },
         table_name(audited_row.reader.table),
-        has_key(audited_row)
+        has_key(&audited_row.reader.key, &audited_row.key)
     );
 
     let read = || with_settings(&ENTRY_SETTINGS, || query::value::<String>(&sql, &[]));
@@ -110,14 +111,9 @@ fn key_in_table(audited_row: &AuditedRow) -> Option<String> {
     }
 }
 
-/// Returns SQL that checks whether row `r` of the table has the primary key of `audited_row`.
-pub fn has_key(audited_row: &AuditedRow) -> String {
-    let parts = audited_row
-        .reader
-        .key
-        .columns
-        .iter()
-        .zip(&audited_row.key.texts);
+/// Returns SQL that checks whether row `r` of the table has the primary key `key`.
+pub fn has_key(reader: &KeyReader, key: &RowKey) -> String {
+    let parts = reader.columns.iter().zip(&key.texts);
     let tests = parts.map(|(column, text)| {
         let value = format!("r.{}", quote_ident(&column.name));
         is_equal(&value, catalog::base_type(column.type_oid), text)

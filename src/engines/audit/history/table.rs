@@ -9,10 +9,9 @@ use super::instant::{self, Instant};
 use super::reader::{HistoryReader, parsed};
 use super::removals::Removals;
 use super::replay::Replay;
-use super::{order, statements};
+use super::{live_row, order, statements};
 use crate::engines::audit::log::sealing::lane;
 use crate::engines::audit::log::{self, ENTRY_SETTINGS, table_name};
-use crate::engines::audit::operation::Operation;
 use crate::engines::audit::reading::entry::{LogEntry, OWN_COLUMNS};
 use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::reading::timeline::ChangeKind;
@@ -54,9 +53,8 @@ struct MergeJoin {
     live: VecDeque<(EntrySortKey, Option<LiveRow>)>,
     changes_cursor: Cursor,
     changes: VecDeque<(EntrySortKey, LogEntry)>,
-    /// Only the entries after some time are read, so a row's starting values are unknown. The live
-    /// row then decides the order of changes such as A to B and B to A in one transaction.
-    lacks_start: bool,
+    /// The TRUNCATE entries, oldest first. They have no key, and so are read before any row.
+    truncations: Vec<LogEntry>,
 }
 
 impl MergeJoin {
@@ -89,7 +87,7 @@ impl MergeJoin {
                 .run(|| Cursor::open(&changes, &[after.into(), starts.into()])),
             live: VecDeque::new(),
             changes: VecDeque::new(),
-            lacks_start: after.is_some(),
+            truncations: Vec::new(),
             reader,
         }
     }
@@ -150,10 +148,15 @@ impl Iterator for MergeJoin {
             self.fetch();
         }
 
-        let end = self
-            .lacks_start
-            .then_some(live.as_ref().map(|row| &row.values));
-        order::order(&self.reader, &mut changes, end);
+        let reader = &self.reader;
+        order::order(reader, &mut changes, &self.truncations, || match &live {
+            Some(row) => row.values.clone(),
+            None => live_row::absent(reader),
+        });
+        if key.is_none() {
+            let truncations = changes.iter().filter(|one| one.is_truncation());
+            self.truncations = truncations.cloned().collect();
+        }
         Some(RowWithChanges { key, live, changes })
     }
 }
@@ -219,7 +222,7 @@ pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Im
     std::iter::from_fn(move || {
         for RowWithChanges { key, live, changes } in merge.by_ref() {
             let later = &changes[instant.count(&changes)..];
-            if later.iter().any(|one| one.operation == Operation::Truncate) {
+            if later.iter().any(LogEntry::is_truncation) {
                 let reason = "the table was truncated later";
                 error::raise(error::audit::unknown_past(&name, reason));
             }
@@ -346,7 +349,7 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
                   mut changes,
               }| {
             let Some(key) = key else {
-                changes.retain(|change| change.operation == Operation::Truncate);
+                changes.retain(LogEntry::is_truncation);
                 removals.truncations = changes;
                 return None;
             };

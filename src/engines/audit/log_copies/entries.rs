@@ -5,7 +5,6 @@ use super::live;
 use super::logged_table::{DatedColumn, LoggedTable, NOW};
 use crate::attachment::table::Table;
 use crate::engines::audit::history::order;
-use crate::engines::audit::log::KeyType;
 use crate::engines::audit::log::personal;
 use crate::engines::audit::log::removal::erase::erase_subjects;
 use crate::engines::audit::log::removal::subjects::ErasureSubjects;
@@ -157,14 +156,11 @@ pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<LogEnt
         preferring_indexes(|| query::for_each(&sql, &[keys.to_vec().into()], add))
     });
 
-    for entries in found.values_mut() {
-        match logged.layout.log.key_type() {
-            KeyType::Integer => entries.sort_by_cached_key(|entry| entry.id.parse::<i64>().ok()),
-            _ => entries.sort_by_cached_key(|entry| entry.moment),
-        }
+    for (key, entries) in &mut found {
+        order::sort_as_logged(&logged.layout.log, entries);
         // If an application's trigger updates the row again, that nested statement is logged before
         // the outer one. So reorder each transaction's entries by matching old to new values.
-        order::link_columns(entries, None);
+        logged.link_entries(key, entries);
     }
     found
 }

@@ -11,7 +11,6 @@ use super::entries;
 use super::logged_table::LoggedTable;
 use crate::attachment::store;
 use crate::attachment::table::Table;
-use crate::engines::audit::history::order;
 use crate::engines::audit::history::reader::HistoryReader;
 use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::removal::postponed;
@@ -225,7 +224,7 @@ impl ErasedRows {
                 later.retain(|entry| written.get(&entry.id) >= Some(&self.positions[key]));
                 later.sort_by_key(|entry| written[&entry.id]);
                 // If a trigger updates a new row, that UPDATE is logged before the row's INSERT.
-                order::link_columns(&mut later, None);
+                logged.link_entries(key, &mut later);
                 visit(key, later);
             }
         }

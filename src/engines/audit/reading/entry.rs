@@ -144,6 +144,10 @@ impl<I> LogEntry<I> {
         self.origin.word.as_deref().unwrap_or(self.operation.name())
     }
 
+    pub fn is_truncation(&self) -> bool {
+        self.operation == Operation::Truncate
+    }
+
     pub fn has_values(&self) -> bool {
         self.old.is_some() || self.new.is_some()
     }

@@ -1,0 +1,135 @@
+//! Finds the value from which a *round trip* began: a column that one transaction changed, and then
+//! changed back.
+//!
+//! Suppose that an UPDATE sets `baskets.needs_total`, and a trigger clears it again. The audit log
+//! has one change from true to false, and one from false to true, and their values fit either
+//! order. The flag was the same before and after the transaction, so any other transaction that
+//! shows it decides the order, and so does the current row.
+
+use super::column_trail::{ABSENT, NetChange};
+use crate::engines::audit::reading::columns::ColumnHistory;
+use crate::engines::audit::reading::image::Image;
+
+/// A period of a table's history, identified by the numbers of events that precede it.
+#[derive(Clone, Copy, PartialEq)]
+pub struct Period {
+    /// The migrations of the table's columns, which decide the names in the logged rows.
+    pub version: usize,
+    pub truncations: usize,
+    /// The events after which changes may be missing from the log, such as disabled triggers.
+    pub gaps: usize,
+}
+
+/// The changes of one row by one transaction within one period. `net` is `None` if their values
+/// were erased.
+pub struct ChangeGroup<'a> {
+    pub period: Period,
+    pub net: Option<NetChange<'a>>,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Walk {
+    Forwards,
+    ForwardsAcrossGaps,
+    Backwards,
+}
+
+/// Returns the known starting values of the round trips of each group. `groups` are sorted oldest
+/// first. `live` is called only if the earlier groups leave a value unknown.
+pub fn starts(
+    columns: &ColumnHistory,
+    groups: &[ChangeGroup],
+    present: Period,
+    live: impl FnOnce() -> Image,
+) -> Vec<Image> {
+    // Earlier changes have priority over the current row. Otherwise `verify_recording` would accept
+    // an unlogged write that sets the flag.
+    let earlier = walk(
+        columns,
+        groups.iter(),
+        Image::new(),
+        present,
+        Walk::Forwards,
+    );
+    let is_decided = |(group, start): (&ChangeGroup, &Image)| {
+        let net = group.net.as_ref();
+        net.is_none_or(|net| net.round_trips.len() == start.len())
+    };
+    if groups.iter().zip(&earlier).all(is_decided) {
+        return earlier;
+    }
+
+    // A value from before a gap may be outdated, so it counts only if nothing else is known.
+    let mut starts = walk(
+        columns,
+        groups.iter(),
+        Image::new(),
+        present,
+        Walk::ForwardsAcrossGaps,
+    );
+    let later = walk(
+        columns,
+        groups.iter().rev(),
+        live(),
+        present,
+        Walk::Backwards,
+    );
+    for ((start, later), earlier) in starts.iter_mut().zip(later.into_iter().rev()).zip(earlier) {
+        start.extend(later);
+        start.extend(earlier);
+    }
+    starts
+}
+
+/// Follows `row`, the values known in `period`, through the groups. Returns for each group the
+/// values that the columns of its round trips had when the walk reached it.
+fn walk<'a>(
+    columns: &ColumnHistory,
+    groups: impl Iterator<Item = &'a ChangeGroup<'a>>,
+    mut row: Image,
+    mut period: Period,
+    direction: Walk,
+) -> Vec<Image> {
+    let is_forwards = direction != Walk::Backwards;
+    let visit = |group: &ChangeGroup| {
+        row = columns.convert(
+            std::mem::take(&mut row),
+            period.version,
+            group.period.version,
+        );
+        // A row that was missing before a TRUNCATE is still missing. A row that exists after it was
+        // in another partition, and so existed before. Nothing else is known across a TRUNCATE.
+        if period.truncations != group.period.truncations {
+            row.retain(|_, value| (value == ABSENT) == is_forwards);
+        }
+        if period.gaps != group.period.gaps && direction == Walk::Forwards {
+            row.clear();
+        }
+        period = group.period;
+
+        let mut start = Image::new();
+        let Some(net) = &group.net else {
+            row.clear();
+            return start;
+        };
+        for (&column, values) in &net.round_trips {
+            let Some(value) = row.get(column) else {
+                continue;
+            };
+            // A value that the round trip never had shows that the row changed unnoticed. For
+            // example, an erasure does not read TRUNCATE entries, and the key may have been reused.
+            if !values.contains(&value.as_str()) {
+                row.clear();
+                start.clear();
+                break;
+            }
+            start.insert(column.to_owned(), value.clone());
+        }
+
+        for (&column, &value) in if is_forwards { &net.after } else { &net.before } {
+            row.insert(column.to_owned(), value.to_owned());
+        }
+        start
+    };
+    groups.map(visit).collect()
+}
