@@ -16,7 +16,7 @@ use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::insert_columns;
 use crate::engines::audit::log::note;
 use crate::engines::audit::log::personal::ValueFormat;
-use crate::engines::audit::log::sealing::{seal, stamps};
+use crate::engines::audit::log::sealing::stamps;
 use crate::engines::audit::log::{Log, OpenLog, table_name};
 use crate::engines::audit::operation::Operation;
 use crate::engines::audit::reading::entry::{IMAGE_COLUMNS, LogEntry, OWN_COLUMNS};
@@ -51,11 +51,10 @@ pub struct HistoryReader {
     /// The table is currently audited in `log`. False for a log that it used earlier.
     pub is_current_log: bool,
     pub timeline: Timeline,
-    /// The number of the log's last note when `timeline` was built, to detect that it is outdated.
+    /// The number of the log's last note when `timeline` was built. It is compared at each use,
+    /// because a transaction that already holds its locks processes no cache invalidation, and
+    /// notes that arrive by logical replication send none.
     last_note: i64,
-    /// The log may receive notes through logical replication, which invalidates no cache. Each use
-    /// of the cached reader then checks for new notes.
-    may_be_replica: bool,
     /// The current names of the audited columns.
     columns: Vec<String>,
     /// The table's virtual generated columns. Earlier releases logged them as null, and those nulls
@@ -102,9 +101,7 @@ impl HistoryReader {
         let new = || Rc::new(HistoryReader::new(table, None, &[]));
         let cached = READERS.with(|readers| readers.get(table, || RefCell::new(new())));
         let known = cached.borrow().clone();
-        if known.may_be_replica
-            && Snapshot::Latest.run(|| note::last(&known.log)) != known.last_note
-        {
+        if Snapshot::Latest.run(|| note::last(&known.log)) != known.last_note {
             cached.replace(Snapshot::Latest.run(new));
         }
         cached.borrow().clone()
@@ -161,7 +158,6 @@ impl HistoryReader {
             columns: recorded.into_iter().map(|column| column.name).collect(),
             virtual_columns: Table::existing(table).virtual_columns(),
             last_note,
-            may_be_replica: seal::is_replica(&log) || !seal::is_in_use(&log),
             is_open: unprepared(),
             table,
             owner: catalog::owner(&relation),
