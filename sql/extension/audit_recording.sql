@@ -89,8 +89,8 @@ It warns if unaudited changes (a gap) may have occurred between that time and th
 it needs may have been pruned.
 
 The result has the columns that existed at that time. A column that appears in no entry is read from the current row,
-provided that the caller can read all rows of the table and the log. Otherwise, a column that was added with a volatile
-default can be missing. A column that has since been dropped and appears in no entry is omitted, with a warning.
+provided that the caller can read all rows of the table and the log. If that is not possible either, as after a TRUNCATE or
+for a column that has since been dropped, the column is omitted with a warning.
 
 Arguments:
 - target: An audited table with a primary key.
@@ -99,10 +99,10 @@ Arguments:
   its `version_at` from `audit_feed` to get the row afterwards.
 - log: The log. It is required only if the table is no longer audited.
 
-Returns: The row, or NULL if it did not exist then, was erased, or has no entry that the caller may read.
+Returns: The row, or NULL if it did not exist then, was erased, or has no entry that the caller may read. NULL if `key` is NULL.
 
 Errors:
-- 22004: A required argument is NULL.
+- 22004: `target` or `at` is NULL.
 - 22023: The table is not audited, or the key is invalid.
 - 42501: The caller lacks SELECT on the log, or row-level security hides some of the row's entries.
 - 55000: The entries contain only changed columns, and neither a complete entry nor the current row supplies the others.

@@ -175,6 +175,9 @@ errors! {
     dropped_past(table: &str, column: &str) ERRCODE_WARNING,
         "column \"{column}\" of {table} is left out, because it was dropped or excluded later",
         "community_core.audit_row_at returns the values that entries hold.";
+    unlogged_past(table: &str, column: &str) ERRCODE_WARNING,
+        "column \"{column}\" of {table} is left out, because no entry has its value at that time, and the current row cannot supply it",
+        "Ask as a role that may read all rows of {table} and of its log. After a TRUNCATE or a gap, the value is lost.";
     erased_past(table: &str, rows: i64) ERRCODE_WARNING,
         "{rows} rows of {table} are left out, because their past values were erased",
         "community_core.audit_history still lists when they were changed.";

@@ -64,7 +64,8 @@ fn audit_history(
     ),
 > {
     let _snapshot = Snapshot::showing_own_writes().enter();
-    let changes = order::stored_changes(&find(target, key, log));
+    let audited_row = find(required(target, "target"), &required(key, "key"), log);
+    let changes = order::stored_changes(&audited_row);
     materialized::TableIterator::new(changes.into_iter().map(|change| {
         let word = change.operation_name().to_owned();
         let images = [change.old, change.new];
@@ -150,7 +151,9 @@ fn audit_row_at(
     log: default!(Option<Regclass>, "NULL"),
 ) -> Option<JsonbText> {
     let _snapshot = Snapshot::showing_own_writes().enter();
-    row::row_at(&find(target, key, log), required(at, "at")).map(jsonb)
+    let target = required(target, "target");
+    // `audit_feed` has no key for a TRUNCATE, which must not fail a join with this function.
+    row::row_at(&find(target, &key?, log), required(at, "at")).map(jsonb)
 }
 
 #[pg_extern(stable)]
@@ -179,13 +182,9 @@ fn verify_recording(
     TableIterator::new(Snapshot::Active.iterate(differences))
 }
 
-fn find(target: Option<Regclass>, key: Option<Short>, log: Option<Regclass>) -> AuditedRow {
-    let target = required(target, "target");
-    let key = required(key, "key");
-    spelling::as_in_table(AuditedRow::new(
-        HistoryReader::of(target.oid(), log.map(Regclass::oid)),
-        &key,
-    ))
+fn find(target: Regclass, key: &str, log: Option<Regclass>) -> AuditedRow {
+    let log = log.map(Regclass::oid);
+    spelling::as_in_table(AuditedRow::new(HistoryReader::of(target.oid(), log), key))
 }
 
 fn jsonb(image: Image) -> JsonbText {

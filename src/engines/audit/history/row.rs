@@ -97,13 +97,16 @@ fn rebuild(
     let columns = &reader.timeline.columns;
     for name in names
         .iter()
-        .filter(|name| promises_whole && !replay.values.contains_key(*name))
+        .filter(|name| !replay.values.contains_key(*name))
     {
+        let table = table_name(reader.table);
         if columns
             .name(name.clone(), version, columns.present())
             .is_none()
         {
-            error::audit::dropped_past(&table_name(reader.table), name).report(PgLogLevel::WARNING);
+            error::audit::dropped_past(&table, name).report(PgLogLevel::WARNING);
+        } else if knows_names || !replay.is_whole {
+            error::audit::unlogged_past(&table, name).report(PgLogLevel::WARNING);
         }
     }
 
