@@ -75,7 +75,7 @@ Returns: One row for each change. A column that the log does not record is NULL.
 
 Errors:
 - 22004: `target` or `key` is NULL.
-- 22023: The table is not audited, or the key is invalid.
+- 22023: The table is a partition or is not audited, or the key is invalid.
 - 42501: The caller lacks SELECT on the log.
 
 Example:
@@ -103,7 +103,7 @@ Returns: The row, or NULL if it did not exist then, was erased, or has no entry 
 
 Errors:
 - 22004: `target` or `at` is NULL.
-- 22023: The table is not audited, or the key is invalid.
+- 22023: The table is a partition or is not audited, or the key is invalid.
 - 42501: The caller lacks SELECT on the log, or row-level security hides some of the row's entries.
 - 55000: The entries contain only changed columns, and neither a complete entry nor the current row supplies the others.
 
@@ -125,7 +125,7 @@ Returns: One object for each row, in no particular order.
 
 Errors:
 - 22004: A required argument is NULL.
-- 22023: The table is not audited or has no key, or its log lacks the times or the old rows.
+- 22023: The table is a partition, is not audited or has no key, or its log lacks the times or the old rows.
 - 40001: Another transaction rewrote the table or the log after this one took its snapshot.
 - 42501: The caller lacks SELECT on the table or the log, or row-level security filters one of them.
 - 55000: The time is before the start of auditing, an unaudited change (a gap), a TRUNCATE or the pruning of entries.
@@ -150,7 +150,7 @@ entry removed it, these are all columns.
 
 Errors:
 - 22004: `target` is NULL.
-- 22023: The table is not audited or has no key, or its log lacks the new rows.
+- 22023: The table is a partition, is not audited or has no key, or its log lacks the new rows.
 - 42501: The caller lacks SELECT on the table or the log, or row-level security filters one of them.
 
 Example:
@@ -177,7 +177,7 @@ Returns: The number of entries that were `erased`, and of those `kept` because t
 
 Errors:
 - 22004: A required argument is NULL.
-- 22023: The table is not audited, the key is invalid, or the log cannot erase records.
+- 22023: The table is a partition or is not audited, the key is invalid, or the log cannot erase records.
 - 42501: The caller does not own the log.
 - 55000: A log is under a legal hold with `on_hold = wait`. The commit raises this if it has more to erase, and the
   hold was placed after the call.

@@ -92,7 +92,7 @@ then. An INSERT gives `[null, new]` and a DELETE `[old, null]` for all columns. 
 
 Errors:
 - 22004: `target` is NULL.
-- 22023: The table is not audited, an argument is invalid, or the log has no column for a filter.
+- 22023: The table is a partition or is not audited, an argument is invalid, or the log has no column for a filter.
 - 42501: The caller lacks SELECT on the log, or USAGE on its schema.
 - 55000: No index orders the log.
 

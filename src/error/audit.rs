@@ -160,6 +160,9 @@ errors! {
     cut_in_snapshot() ERRCODE_INVALID_TRANSACTION_STATE,
         "an audit log can only be cut under READ COMMITTED",
         "Set default_transaction_isolation to 'read committed' for this call.";
+    partition_without_past(partition: &str, table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "partition {partition} has no history of its own, because its changes are logged with those of table {table}",
+        "Pass {table} instead of the partition.";
     unknown_past(table: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "the rows of {table} at that time are unknown: {reason}",
         "Ask for a later time, or list the changes of one row with community_core.audit_history.";

@@ -28,6 +28,7 @@ mod statements;
 mod table;
 pub mod version;
 
+use super::log::audited_tables::refuse_partition;
 use super::reading::entry::timestamp;
 use super::reading::image::{self, Image};
 use crate::error::required;
@@ -184,6 +185,7 @@ fn verify_recording(
 
 fn find(target: Regclass, key: &str, log: Option<Regclass>) -> AuditedRow {
     let log = log.map(Regclass::oid);
+    refuse_partition(target.oid(), log);
     spelling::as_in_table(AuditedRow::new(HistoryReader::of(target.oid(), log), key))
 }
 

@@ -10,6 +10,7 @@ use super::reader::{HistoryReader, parsed};
 use super::removals::Removals;
 use super::replay::Replay;
 use super::{live_row, order, statements};
+use crate::engines::audit::log::audited_tables::refuse_partition;
 use crate::engines::audit::log::sealing::lane;
 use crate::engines::audit::log::{self, ENTRY_SETTINGS, table_name};
 use crate::engines::audit::reading::entry::{LogEntry, OWN_COLUMNS};
@@ -184,6 +185,7 @@ fn open<T>(table: Oid, work: impl FnOnce(Rc<HistoryReader>) -> T) -> T {
             error::raise(refusal);
         }
     };
+    refuse_partition(table, None);
     require(table);
     let log = HistoryReader::of(table, None).log.table;
     require(log);

@@ -9,6 +9,7 @@ use super::audited_row::AuditedRow;
 use super::order;
 use super::reader::HistoryReader;
 use super::replay::Replay;
+use crate::engines::audit::log::audited_tables::refuse_partition;
 use crate::engines::audit::log::note::GapCause;
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::operation::Operation;
@@ -57,6 +58,7 @@ pub fn at_entry(
     live: Option<Image>,
 ) -> RowVersion {
     let reader = &audited_row.reader;
+    refuse_partition(reader.table, None);
     reader.require_new_values();
     let row = format!(
         "row {} of {}",

@@ -1,7 +1,7 @@
 //! Finds the log of an audited table, and the audited tables of a log. A [`Recording`] is the
 //! argument of a table's audit triggers.
 
-use super::Log;
+use super::{Log, table_name};
 use crate::attachment::feature::FeatureSpec;
 use crate::attachment::{store, trigger};
 use crate::engines::audit::source::Source;
@@ -57,6 +57,20 @@ pub fn require_own_entries(log: &Log, recording: &Recording, family: &[Oid]) {
             what,
             "table_name text",
         ));
+    }
+}
+
+/// Raises 22023 for a partition of an audited table. Writes through that table are logged under its
+/// name, so the partition's own entries are incomplete. `log` may be another log than that table's,
+/// in which the partition was audited before it was attached.
+pub fn refuse_partition(table: Oid, log: Option<Oid>) {
+    for above in catalog::lookup::ancestors(table).into_iter().rev() {
+        if store::has::<Recording>(above) && (log.is_none() || log == current_log(above)) {
+            error::raise(error::audit::partition_without_past(
+                &table_name(table),
+                &table_name(above),
+            ));
+        }
     }
 }
 

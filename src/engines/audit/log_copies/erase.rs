@@ -34,6 +34,7 @@ pub enum KeyHolders {
 /// Returns the number of the row's entries that were erased, and the number that still have values.
 /// `log` limits the erasure to one log. Raises an error if a log defers erasures for a legal hold.
 pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, i64) {
+    audited_tables::refuse_partition(table, log);
     let readers = match log {
         Some(_) => vec![HistoryReader::of(table, log)],
         None => all_readers(table),

@@ -13,6 +13,7 @@ use super::reader::HistoryReader;
 use super::spelling;
 use crate::attachment::feature::FeatureSpec;
 use crate::engines::audit::log::Log;
+use crate::engines::audit::log::audited_tables::refuse_partition;
 use crate::engines::audit::operation::Operation;
 use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::{self, Image};
@@ -76,6 +77,7 @@ impl Feed {
             Some(size) => error::raise(errors::wrong_page_size(size)),
         };
 
+        refuse_partition(target, None);
         let scope = LogScope::of(target);
         let mut query = FeedQuery::new(scope.clone(), request.since);
         let operation = request
