@@ -128,7 +128,8 @@ Errors:
 - 22023: The table is a partition, is not audited or has no key, or its log lacks the times or the old rows.
 - 40001: Another transaction rewrote the table or the log after this one took its snapshot.
 - 42501: The caller lacks SELECT on the table or the log, or row-level security filters one of them.
-- 55000: The time is before the start of auditing, an unaudited change (a gap), a TRUNCATE or the pruning of entries.
+- 55000: The time is before the start of auditing, an unaudited change (a gap), a TRUNCATE, the pruning of entries, or a rename
+  by which the table replaced another.
 
 Example:
 SELECT * FROM community_core.audit_table_at('customers', now());

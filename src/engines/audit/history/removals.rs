@@ -43,6 +43,10 @@ impl Removals {
     pub fn was_removed(&mut self, latest: &LogEntry, row: &Image) -> bool {
         let reader = &self.reader;
         let columns = &reader.timeline.columns;
+        // A copy-and-swap migration need not have copied every row of the original table.
+        if latest.moment < reader.timeline.swapped_at {
+            return true;
+        }
 
         let truncated = self
             .truncations

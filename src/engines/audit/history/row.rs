@@ -122,9 +122,8 @@ fn rebuild(
 fn warn_of_breaks(audited_row: &AuditedRow, changes: &[LogEntry], earlier: usize, time: i64) {
     let reader = &audited_row.reader;
     let table = || table_name(reader.table);
-    let known = changes
-        .get(earlier.saturating_sub(1))
-        .and_then(|change| change.moment);
+    let used = changes.get(earlier.saturating_sub(1));
+    let known = used.and_then(|change| change.moment);
     let gap = known.and_then(|known| {
         let between = known.min(time)..=known.max(time);
         let mut breaks = reader.timeline.breaks.iter();
@@ -132,6 +131,16 @@ fn warn_of_breaks(audited_row: &AuditedRow, changes: &[LogEntry], earlier: usize
     });
     if let Some(gap) = gap {
         error::audit::doubtful_past(&table(), &gap.reason()).report(PgLogLevel::WARNING);
+    }
+
+    // Before a copy-and-swap migration, an entry under the copy's name does not show what the
+    // original table contained.
+    if let Some(swap) = reader.timeline.swapped_at
+        && let Some(alias) = used.and_then(|change| change.origin.among(&reader.timeline.aliases))
+        && time.max(alias.until) <= swap
+    {
+        error::audit::doubtful_past(&table(), &table::swap_reason(swap))
+            .report(PgLogLevel::WARNING);
     }
 
     // A log that stores only changed columns (`new.changed`) needs all entries since the INSERT. If

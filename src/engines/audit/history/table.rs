@@ -282,6 +282,10 @@ fn unknown_past_reason(reader: &HistoryReader, at: TimestampWithTimeZone) -> Opt
         return Some(format!("{}, which is later", later.reason()));
     }
 
+    if let Some(swap) = reader.timeline.swapped_at.filter(|swap| *swap > settled) {
+        return Some(swap_reason(swap));
+    }
+
     let mut key = reader.key.columns.iter().map(|one| &one.name);
     if let Some(name) = key.find(|name| !reader.timeline.columns.existed(name, settled)) {
         return Some(format!("column {name} of its primary key was added later"));
@@ -316,6 +320,13 @@ fn unknown_past_reason(reader: &HistoryReader, at: TimestampWithTimeZone) -> Opt
         || has_earlier_chain(reader, at)
         || has_earlier();
     (!has_started).then(|| "the first entry of its recording is later".to_owned())
+}
+
+pub fn swap_reason(at: i64) -> String {
+    format!(
+        "it took the name of another table at {}",
+        log::note::moment(at)
+    )
 }
 
 /// Checks quickly whether the table had an entry by `at`, by looking up the first link of each hash

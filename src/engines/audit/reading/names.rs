@@ -42,6 +42,10 @@ pub struct NameTrail {
     /// own, and those of its partitions follow.
     pub earliest: Vec<TableAlias>,
     later: Vec<TableAlias>,
+    /// The new name and the time of each rename that the walk has reverted.
+    taken: Vec<(TableIdentity, i64)>,
+    /// The time of the latest of those renames whose new name another table had before.
+    pub swapped_at: Option<i64>,
 }
 
 impl NameTrail {
@@ -49,6 +53,8 @@ impl NameTrail {
         NameTrail {
             earliest: known,
             later: Vec::new(),
+            taken: Vec::new(),
+            swapped_at: None,
         }
     }
 
@@ -79,11 +85,22 @@ impl NameTrail {
                     let earlier = ended(alias.table, former);
                     self.later.push(std::mem::replace(alias, earlier));
                 }
+                self.taken.push((table.clone(), note.at));
+                // A table that is renamed and then renamed back takes its name from no other.
+                self.taken.retain(|(name, _)| !name.has_name_of(former));
             }
             NoteEvent::PartitionLeft {
                 partition, table, ..
             } if self.has(table) => self.earliest.push(ended(Oid::INVALID, partition)),
-            _ => return false,
+            event => {
+                for (name, at) in &self.taken {
+                    if event.tables().iter().any(|other| other.has_name_of(name)) && !self.has(name)
+                    {
+                        self.swapped_at = self.swapped_at.max(Some(*at));
+                    }
+                }
+                return false;
+            }
         }
         true
     }

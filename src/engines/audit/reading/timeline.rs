@@ -99,6 +99,9 @@ pub struct Timeline {
     /// logged now. For example, the option `record` was then switched from `changes` to `rows`.
     pub partial_until: Option<i64>,
     pub removals: Vec<Removal>,
+    /// When the table last took the name of another audited table, as a copy does in a
+    /// copy-and-swap migration. The entries of both tables before that time count as its history.
+    pub swapped_at: Option<i64>,
     /// For each note of the log, latest first: when it was written, and when its transaction began.
     pub notes: Vec<(i64, Option<i64>)>,
     /// `Some` if auditing of the table in this log was ever stopped. The inner value says what each
@@ -378,6 +381,7 @@ impl Timeline {
 
         timeline.columns.0.reverse();
         timeline.former_keys.reverse();
+        timeline.swapped_at = trail.swapped_at;
         timeline.aliases = trail.into_aliases();
         timeline
     }
