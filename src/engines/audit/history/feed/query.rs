@@ -62,6 +62,14 @@ SELECT t.start, t.id, (
     ORDER BY <time> DESC, <happened_at> DESC LIMIT 1)
 FROM unnest($1, $2) t (start, id)";
 
+/// Limits a scan by id to the entries from the oldest one at or after the time $1.
+const FROM_FIRST_SINCE: &str = " AND <entry_id> OPERATOR(pg_catalog.>=) (
+    SELECT <entry_id> FROM ONLY <log> l WHERE <time> OPERATOR(pg_catalog.>=) $1 ORDER BY <time> LIMIT 1)";
+
+/// Ends a subquery that must find its entries by the index on their time. `OFFSET 0` hides the
+/// order by id from the planner, and the upper bound makes it expect few rows without statistics.
+const BY_TIME: &str = " AND <time> OPERATOR(pg_catalog.<=) 'infinity' OFFSET 0";
+
 pub struct FeedItem {
     pub entry: LogEntry,
     /// The time of the last entry of this entry's transaction, from which `audit_row_at` shows the
@@ -250,40 +258,60 @@ impl FeedQuery {
     /// Reads at most `count` entries, newest first. With `before`, reads only those older than that
     /// entry.
     pub fn entries(&self, before: Option<&str>, count: usize) -> Vec<FeedItem> {
-        let mut entries = Vec::new();
-        self.run(&self.batch_sql(before, count), before, |row| {
-            let entry = LogEntry::read(&self.scope.layout, row, image::parse);
-            entries.push(FeedItem {
-                version_at: entry.moment,
-                is_bulk: row.value(OWN_COLUMNS),
-                entry,
-            })
-        });
+        let layout = &self.scope.layout;
+        let read = |ending: &str| {
+            let mut entries = Vec::new();
+            self.run(&self.batch_sql(before, count, ending), before, |row| {
+                let entry = LogEntry::read(layout, row, image::parse);
+                entries.push(FeedItem {
+                    version_at: entry.moment,
+                    is_bulk: row.value(OWN_COLUMNS),
+                    entry,
+                })
+            });
+            entries
+        };
+
+        // A scan by id that cannot fill its batch would go on to the start of the log, so it stops
+        // at the first entry after `since`. A transaction that began later can have written a
+        // smaller id, so an incomplete batch is then read again by time.
+        let is_bounded = self.since.is_some()
+            && layout.log.key_type() == KeyType::Integer
+            && layout
+                .time_column()
+                .and_then(|time| layout.log.type_of(time))
+                == Some("timestamp with time zone")
+            && has_time_index(layout);
+        let mut entries = read(if is_bounded { FROM_FIRST_SINCE } else { "" });
+        if is_bounded && entries.len() < count {
+            entries = read(BY_TIME);
+        }
         if self.scope.layout.has_exact_times() && !entries.is_empty() {
             self.find_versions(&mut entries);
         }
         entries
     }
 
-    fn batch_sql(&self, before: Option<&str>, count: usize) -> String {
+    /// `ending` is appended to the WHERE clause that has the filters.
+    fn batch_sql(&self, before: Option<&str>, count: usize, ending: &str) -> String {
         let layout = &self.scope.layout;
-        let mut conditions = self.conditions.clone();
-        if before.is_some() {
-            conditions.push(match &self.order[..] {
-                [number] => format!("{number} OPERATOR(pg_catalog.<) $2::pg_catalog.int8"),
-                order => format!(
-                    "({0}) OPERATOR(pg_catalog.<) (SELECT {0} {1})",
-                    order.join(", "),
-                    layout.sql(ONE_ENTRY)
-                ),
-            });
-        }
-        let conditions = conditions.join(" AND ");
+        let is_older = match (before, &self.order[..]) {
+            (None, _) => "true".to_owned(),
+            (_, [number]) => format!("{number} OPERATOR(pg_catalog.<) $2::pg_catalog.int8"),
+            (_, order) => format!(
+                "({0}) OPERATOR(pg_catalog.<) (SELECT {0} {1})",
+                order.join(", "),
+                layout.sql(ONE_ENTRY)
+            ),
+        };
+        let conditions = self.conditions.join(" AND ") + &layout.sql(ending);
 
         let newest = format!("ORDER BY {} DESC LIMIT {count}", self.order.join(" DESC, "));
-        let log = self.scope.layout.log.name();
+        let log = layout.log.name();
         let scan = |test: &String| {
-            format!("(SELECT * FROM ONLY {log} l WHERE {test} AND {conditions} {newest})")
+            format!(
+                "(SELECT * FROM (SELECT * FROM ONLY {log} l WHERE {test} AND {conditions}) l WHERE {is_older} {newest})"
+            )
         };
         let scans = self
             .branches
@@ -349,10 +377,17 @@ fn page_order(layout: &EntryLayout) -> Vec<String> {
     let Some(time) = layout.time_column() else {
         error::raise(errors::unordered_log(&log.name()))
     };
-    let number = lookup::column_number(log.table, time);
-    if !Snapshot::Latest.run(|| query::is_true(LEADS_INDEX, &[log.table.into(), number.into()])) {
+    if !has_time_index(layout) {
         error::raise(errors::unindexed_feed(&log.name(), &quote_ident(time)));
     }
     let moment = layout.sql("coalesce(<happened_at>, '-infinity')");
     vec![of_log(time), moment, log.key()]
+}
+
+fn has_time_index(layout: &EntryLayout) -> bool {
+    let log = layout.log.table;
+    let number = layout
+        .time_column()
+        .and_then(|time| lookup::column_number(log, time));
+    Snapshot::Latest.run(|| query::is_true(LEADS_INDEX, &[log.into(), number.into()]))
 }
