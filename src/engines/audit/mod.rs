@@ -74,7 +74,7 @@ pub use history::{spelling, version};
 pub use log::audited_tables::{current_log, tables_of};
 pub use log::notes;
 pub use log::removal::{postponed, waiting};
-pub use log::{ENTRY_SETTINGS, KeyType, Log, OpenLog, TEXT_SETTINGS, table_name};
+pub use log::{ENTRY_SETTINGS, KeyType, Log, OpenLog, TEXT_SETTINGS, in_entry_format, table_name};
 pub use log::{name_list, options::IGNORE_REFERENCES};
 pub use log::{note::is_on_hold, setup::create::erases_accounts};
 pub use operation::Operation;

@@ -1,10 +1,9 @@
 //! Finds rows by their values in a table without a primary key. An undo uses this to detect that
 //! deleted rows were already restored, and to verify its own INSERTs.
 
-use crate::engines::audit::{self, ENTRY_SETTINGS};
+use crate::engines::audit::{self, in_entry_format};
 use crate::pg::catalog::quote_ident;
 use crate::pg::query;
-use crate::pg::role_switch::RoleSwitch;
 use crate::undo::planning::column::{INTEGERS, TargetColumn};
 use crate::undo::planning::target::UndoTarget;
 use crate::undo::planning::write::UndoWrite;
@@ -58,8 +57,8 @@ pub fn count(
             columns.iter().map(test).collect::<Vec<_>>().join(" AND ")
         );
     }
-    let found = RoleSwitch::restricted(target.table.owner)
-        .with_settings(&ENTRY_SETTINGS)
-        .run(|| query::values::<i64>(&sql, &[Vec::from_iter(rows).into()]));
+    let found = in_entry_format(target.table.owner, || {
+        query::values::<i64>(&sql, &[Vec::from_iter(rows).into()])
+    });
     found.iter().sum::<i64>() as usize
 }

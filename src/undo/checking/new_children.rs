@@ -8,12 +8,11 @@ use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::images::ImageColumn;
 use crate::engines::audit::spec::Recording;
-use crate::engines::audit::{ENTRY_SETTINGS, Operation};
+use crate::engines::audit::{Operation, in_entry_format};
 use crate::error::undo as errors;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{lookup, operators, quote_ident};
 use crate::pg::query::{self, Repeated};
-use crate::pg::role_switch::RoleSwitch;
 use crate::undo::planning::stay::{StayCause, StayReason};
 use crate::undo::planning::target::{UndoTarget, numbered_elements};
 use crate::undo::planning::write::UndoWrite;
@@ -109,28 +108,26 @@ pub fn find(
         .collect();
     let query = Repeated::new(&sql, values.len());
     let mut refused = None;
-    RoleSwitch::restricted(child.owner)
-        .with_settings(&ENTRY_SETTINGS)
-        .run(|| {
-            query::for_each(query, &[values.into()], |row| {
-                let child_key = row.text(2).as_deref().and_then(PackedRow::parse);
-                if child_key.as_ref().is_some_and(|key| moved.contains(key)) {
-                    return;
-                }
+    in_entry_format(child.owner, || {
+        query::for_each(query, &[values.into()], |row| {
+            let child_key = row.text(2).as_deref().and_then(PackedRow::parse);
+            if child_key.as_ref().is_some_and(|key| moved.contains(key)) {
+                return;
+            }
 
-                let write = parents[row.value::<i64>(1) as usize - 1];
-                let cause = child_key.map(|row| StayCause {
-                    table: child_target.map_or(child.oid, |target| target.table.oid),
-                    row,
-                    columns: key.child_columns.clone(),
-                });
-                // Without `table.*`, one referenced parent refuses the undo, so keep only one. With
-                // it, each referenced parent stays.
-                if !conflicts.accept(parent, &write.expected, StayReason::Referenced, cause) {
-                    refused = Some(write);
-                }
-            })
-        });
+            let write = parents[row.value::<i64>(1) as usize - 1];
+            let cause = child_key.map(|row| StayCause {
+                table: child_target.map_or(child.oid, |target| target.table.oid),
+                row,
+                columns: key.child_columns.clone(),
+            });
+            // Without `table.*`, one referenced parent refuses the undo, so keep only one. With
+            // it, each referenced parent stays.
+            if !conflicts.accept(parent, &write.expected, StayReason::Referenced, cause) {
+                refused = Some(write);
+            }
+        })
+    });
 
     if let Some(write) = refused {
         let resolution = if store::has::<Recording>(child.oid) {

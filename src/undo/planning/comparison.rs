@@ -6,10 +6,9 @@
 
 use super::column::is_hash;
 use super::target::UndoTarget;
-use crate::engines::audit::ENTRY_SETTINGS;
+use crate::engines::audit::in_entry_format;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Repeated};
-use crate::pg::role_switch::RoleSwitch;
 use crate::undo::reading::packed_row::PackedRow;
 use pgrx::pg_sys;
 use serde_json::Value;
@@ -40,8 +39,7 @@ pub fn have_values(target: &UndoTarget, name: &str, pairs: &[ComparedValue]) -> 
         .partition(|index| is_hash(pairs[*index].1));
 
     let mut found = Vec::new();
-    let as_in_log = RoleSwitch::restricted(target.table.owner).with_settings(&ENTRY_SETTINGS);
-    as_in_log.run(|| {
+    in_entry_format(target.table.owner, || {
         let mut find_form = |form: String, indexes: &[usize]| {
             let test = format!(r#"{form} = u."audit value"::jsonb"#);
             found.extend(matching(target, pairs, indexes, &test, str::to_owned));

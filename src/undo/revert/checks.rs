@@ -4,10 +4,9 @@
 //! constraint that was added since, or one such as `starts_at < ends_at` together with a later
 //! value of the other column.
 
-use crate::engines::audit::{ENTRY_SETTINGS, Operation};
+use crate::engines::audit::{Operation, in_entry_format};
 use crate::pg::catalog::lookup;
 use crate::pg::query::{self, Repeated, Snapshot};
-use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::undo::planning::stay::{Stay, StayCause, StayReason};
 use crate::undo::planning::target::UndoTarget;
@@ -138,9 +137,12 @@ impl CheckConstraint {
             target.record(r#"u."audit image""#, "k", columns),
             self.condition
         );
-        let as_owner = RoleSwitch::restricted(target.table.owner).with_settings(&ENTRY_SETTINGS);
         let query = Repeated::new(&sql, rows.len());
-        let find = || as_owner.run(|| query::values::<i64>(query, &[rows.into()]));
+        let find = || {
+            in_entry_format(target.table.owner, || {
+                query::values::<i64>(query, &[rows.into()])
+            })
+        };
         let places = attempt_unless_locked(find).unwrap_or_default();
         places
             .into_iter()

@@ -5,11 +5,10 @@
 
 use super::schedule::{Edge, EdgeKind};
 use crate::engines::audit::images::ImageColumn;
-use crate::engines::audit::{ENTRY_SETTINGS, Operation};
+use crate::engines::audit::{Operation, in_entry_format};
 use crate::pg::catalog::constraints::{self, ForeignKey, KeyAction};
 use crate::pg::catalog::{self};
 use crate::pg::query::{self, Repeated};
-use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::undo::assumed::key::AssumedKey;
 use crate::undo::planning::target::{UndoTarget, numbered_elements};
@@ -247,8 +246,7 @@ impl UniqueIndex {
             })
         };
         // If an index's expression fails for a logged value, leave that error to the real write.
-        let as_owner = RoleSwitch::restricted(target.table.owner).with_settings(&ENTRY_SETTINGS);
-        let _ = attempt_unless_locked(|| as_owner.run(find));
+        let _ = attempt_unless_locked(|| in_entry_format(target.table.owner, find));
         found
     }
 
@@ -307,16 +305,14 @@ impl UniqueIndex {
             before.collect::<Vec<_>>().into(),
             after.collect::<Vec<_>>().into(),
         ];
-        RoleSwitch::restricted(target.table.owner)
-            .with_settings(&ENTRY_SETTINGS)
-            .run(|| {
-                query::for_each(&sql, &arguments, |row| {
-                    let [first, then] = [(&freeing, 1), (&taking, 2)]
-                        .map(|(all, column)| all[row.value::<i64>(column) as usize - 1]);
-                    if first != then {
-                        edges.push(Edge { first, then, kind });
-                    }
-                })
-            });
+        in_entry_format(target.table.owner, || {
+            query::for_each(&sql, &arguments, |row| {
+                let [first, then] = [(&freeing, 1), (&taking, 2)]
+                    .map(|(all, column)| all[row.value::<i64>(column) as usize - 1]);
+                if first != then {
+                    edges.push(Edge { first, then, kind });
+                }
+            })
+        });
     }
 }

@@ -3,13 +3,12 @@
 use super::column_trail::ABSENT;
 use super::reader::HistoryReader;
 use super::spelling;
-use crate::engines::audit::log::ENTRY_SETTINGS;
+use crate::engines::audit::log::in_entry_format;
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::reading::key::RowKey;
 use crate::engines::audit::recording::{self, images};
 use crate::pg::query::{self, Snapshot};
-use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::rewrite;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 
@@ -28,10 +27,7 @@ pub fn read(reader: &HistoryReader, key: &RowKey) -> Option<Image> {
         images::of_table(&table_name(reader.table), &columns),
         spelling::has_key(&reader.key, key)
     );
-    let found = RoleSwitch::restricted(reader.owner)
-        .with_settings(&ENTRY_SETTINGS)
-        .run(|| query::values::<String>(&sql, &[]))
-        .pop();
+    let found = in_entry_format(reader.owner, || query::values::<String>(&sql, &[])).pop();
     image::parse(&found?)
 }
 

@@ -2,14 +2,12 @@
 //! are searched by text, but equal keys can differ as text, as `Ada` and `ada` do in `citext`.
 
 use super::audited_row::AuditedRow;
-use crate::engines::audit::log::{ENTRY_SETTINGS, table_name};
+use crate::engines::audit::log::{in_entry_format, table_name};
 use crate::engines::audit::operation::Operation;
 use crate::engines::audit::reading::key::{KeyReader, RowKey};
 use crate::engines::audit::source::Source;
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, Column, quote_ident, quote_literal};
-use crate::pg::context::with_settings;
-use crate::pg::owner_rights;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::PgSqlErrorCode;
@@ -97,8 +95,8 @@ fn key_in_table(audited_row: &AuditedRow) -> Option<String> {
         has_key(&audited_row.reader.key, &audited_row.key)
     );
 
-    let read = || with_settings(&ENTRY_SETTINGS, || query::value::<String>(&sql, &[]));
-    match attempt(|| owner_rights::as_owner(audited_row.reader.owner, read)) {
+    let read = || query::value::<String>(&sql, &[]);
+    match attempt(|| in_entry_format(audited_row.reader.owner, read)) {
         Ok(key) => key,
         // If the table's owner lacks the privilege to read it, keep the caller's spelling, so that
         // the history can still be read.

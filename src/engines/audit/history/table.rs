@@ -12,7 +12,7 @@ use super::replay::Replay;
 use super::{live_row, order, statements};
 use crate::engines::audit::log::audited_tables::refuse_partition;
 use crate::engines::audit::log::sealing::lane;
-use crate::engines::audit::log::{self, ENTRY_SETTINGS, table_name};
+use crate::engines::audit::log::{self, in_entry_format, table_name};
 use crate::engines::audit::reading::entry::{LogEntry, OWN_COLUMNS};
 use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::reading::timeline::ChangeKind;
@@ -20,7 +20,6 @@ use crate::engines::audit::recording::{self, images};
 use crate::engines::audit::source::Source;
 use crate::error;
 use crate::pg::query::{self, Cursor, Snapshot};
-use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::{self, rewrite};
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
@@ -80,12 +79,12 @@ impl MergeJoin {
         let live = reader.sql(statements::LIVE, Some(&images::of_table(&name, &columns)));
         let changes = reader.sql(statements::BY_KEY, None);
         MergeJoin {
-            live_cursor: RoleSwitch::restricted(reader.owner)
-                .with_settings(&ENTRY_SETTINGS)
-                .run(|| Cursor::open(&live, &[after.is_none().into()])),
-            changes_cursor: RoleSwitch::restricted(reader.log.owner)
-                .with_settings(&ENTRY_SETTINGS)
-                .run(|| Cursor::open(&changes, &[after.into(), starts.into()])),
+            live_cursor: in_entry_format(reader.owner, || {
+                Cursor::open(&live, &[after.is_none().into()])
+            }),
+            changes_cursor: in_entry_format(reader.log.owner, || {
+                Cursor::open(&changes, &[after.into(), starts.into()])
+            }),
             live: VecDeque::new(),
             changes: VecDeque::new(),
             truncations: Vec::new(),
@@ -101,29 +100,25 @@ impl MergeJoin {
             ..
         } = self;
         if live.is_empty() && !self.live_cursor.is_over() {
-            RoleSwitch::restricted(reader.owner)
-                .with_settings(&ENTRY_SETTINGS)
-                .run(|| {
-                    self.live_cursor.fetch(BATCH_SIZE, |row| {
-                        let image = |column| row.text(column).as_deref().and_then(image::parse);
-                        let hashes = image(3).unwrap_or_default();
-                        live.push_back((
-                            row.get(1),
-                            image(2).map(|values| LiveRow { values, hashes }),
-                        ))
-                    })
-                });
+            in_entry_format(reader.owner, || {
+                self.live_cursor.fetch(BATCH_SIZE, |row| {
+                    let image = |column| row.text(column).as_deref().and_then(image::parse);
+                    let hashes = image(3).unwrap_or_default();
+                    live.push_back((
+                        row.get(1),
+                        image(2).map(|values| LiveRow { values, hashes }),
+                    ))
+                })
+            });
         }
 
         while changes.is_empty() && !self.changes_cursor.is_over() {
-            RoleSwitch::restricted(reader.log.owner)
-                .with_settings(&ENTRY_SETTINGS)
-                .run(|| {
-                    self.changes_cursor.fetch(BATCH_SIZE, |row| {
-                        let key = row.get(OWN_COLUMNS + 3);
-                        changes.extend(reader.change(row).map(|change| (key, parsed(change))))
-                    })
-                });
+            in_entry_format(reader.log.owner, || {
+                self.changes_cursor.fetch(BATCH_SIZE, |row| {
+                    let key = row.get(OWN_COLUMNS + 3);
+                    changes.extend(reader.change(row).map(|change| (key, parsed(change))))
+                })
+            });
         }
     }
 }

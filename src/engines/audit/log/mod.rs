@@ -199,6 +199,14 @@ pub const TEXT_SETTINGS: [(&CStr, &str); 5] = [
 pub static ENTRY_SETTINGS: LazyLock<Vec<(&CStr, &str)>> =
     LazyLock::new(|| [&DATE_SETTINGS[..], &TEXT_SETTINGS, &[SAFE_SEARCH_PATH]].concat());
 
+/// Runs `work` as `role`, as `as_owner` does, and with [`ENTRY_SETTINGS`], so that values are
+/// printed as in entries.
+pub fn in_entry_format<T>(role: Oid, work: impl FnOnce() -> T) -> T {
+    RoleSwitch::restricted(role)
+        .with_settings(&ENTRY_SETTINGS)
+        .run(work)
+}
+
 impl Cacheable for CachedLookup {
     fn depends_on(&self, table: Oid) -> bool {
         table == self.table

@@ -9,13 +9,12 @@ use super::live;
 use super::logged_table::LoggedTable;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::removal::subjects::ErasureSubjects;
-use crate::engines::audit::log::{ENTRY_SETTINGS, note, personal};
+use crate::engines::audit::log::{in_entry_format, note, personal};
 use crate::engines::audit::spec::key_columns;
 use crate::pg::context::preferring_indexes;
 use crate::pg::limited::{MB, in_scratch_memory, require_free_memory};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Cursor, Record};
-use crate::pg::role_switch::RoleSwitch;
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -181,7 +180,5 @@ pub fn each_live_batch(table: &Table, mut visit: impl FnMut(&[String])) {
 
 fn fetch(cursor: &mut Cursor, role: Oid, read: impl FnMut(&Record)) {
     require_free_memory(24 * MB);
-    RoleSwitch::restricted(role)
-        .with_settings(&ENTRY_SETTINGS)
-        .run(|| cursor.fetch(BATCH_SIZE, read));
+    in_entry_format(role, || cursor.fetch(BATCH_SIZE, read));
 }

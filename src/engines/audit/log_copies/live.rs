@@ -2,14 +2,12 @@
 //! value, a JSON array for several columns, or `sha256:…` if it was too long for the log.
 
 use crate::attachment::table::Table;
-use crate::engines::audit::log::ENTRY_SETTINGS;
+use crate::engines::audit::log::in_entry_format;
 use crate::engines::audit::log::insert_columns::greatest_number;
 use crate::engines::audit::reading::image::Image;
 use crate::engines::audit::reading::key::hashed_if;
 use crate::engines::audit::spec::key_columns;
 use crate::pg::catalog::{self, operators, quote_ident};
-use crate::pg::context::with_settings;
-use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Record};
 use crate::pg::transaction::subtransaction::{attempt, is_about_values};
 use pgrx::pg_sys::{self, Oid};
@@ -126,7 +124,7 @@ fn join(
             Ok(()) => (),
         }
     };
-    as_owner(table.owner, || with_settings(&ENTRY_SETTINGS, look_up));
+    in_entry_format(table.owner, look_up);
 }
 
 /// Cheaply rejects most keys that cannot have these types, such as a logged `42` after the primary

@@ -5,13 +5,12 @@
 //! is a JSON array, such as `[7, "a"]`. An image is a row's logged values as JSON.
 
 use super::image;
-use crate::engines::audit::log::ENTRY_SETTINGS;
+use crate::engines::audit::log::in_entry_format;
 use crate::engines::audit::log::note::TableIdentity;
 use crate::error;
 use crate::pg::catalog::{self, Column};
-use crate::pg::context::with_settings;
+use crate::pg::claims;
 use crate::pg::query::{self, Statement};
-use crate::pg::{claims, owner_rights};
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use serde_json::Value;
@@ -106,8 +105,7 @@ impl KeyReader {
                 )
             })
         };
-        let (id, hashed, array) =
-            owner_rights::as_owner(self.owner, || with_settings(&ENTRY_SETTINGS, read)).remove(0);
+        let (id, hashed, array) = in_entry_format(self.owner, read).remove(0);
 
         let mut ids = vec![id, hashed];
         ids.dedup();
