@@ -154,12 +154,7 @@ impl AuditedRow {
             .collect();
         older.sort_by_key(|change| change.moment);
 
-        let columns: Vec<_> = key
-            .columns
-            .iter()
-            .map(|column| column.name.clone())
-            .collect();
-        if !timeline.kept_key(&older, &columns) {
+        if !timeline.kept_key(&older, &key.names()) {
             changes.retain(|change| !is_older(change));
         }
     }

@@ -2,7 +2,6 @@
 
 use super::column_trail::ABSENT;
 use super::reader::HistoryReader;
-use super::spelling;
 use crate::engines::audit::log::in_entry_format;
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::reading::image::{self, Image};
@@ -23,9 +22,9 @@ pub fn read(reader: &HistoryReader, key: &RowKey) -> Option<Image> {
     rewrite::require_not_rewritten(&[reader.table]);
     let columns = Snapshot::Latest.run(|| images::columns(reader.table, &reader.recording));
     let sql = format!(
-        "SELECT r.\"audit image\"::text FROM {} r WHERE {}",
+        "SELECT t.\"audit image\"::text FROM {} t WHERE {}",
         images::of_table(&table_name(reader.table), &columns),
-        spelling::has_key(&reader.key, key)
+        reader.key.has_key(key)
     );
     let found = in_entry_format(reader.owner, || query::values::<String>(&sql, &[])).pop();
     image::parse(&found?)

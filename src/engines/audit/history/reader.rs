@@ -150,7 +150,7 @@ impl HistoryReader {
         // Try the key's current column names first, because another column may have taken a
         // previous name.
         let mut key_names = Vec::from_iter(key_names);
-        key_names.sort_by_key(|names| names.iter().ne(key.columns.iter().map(|one| &one.name)));
+        key_names.sort_by_key(|names| *names != key.names());
 
         let unprepared = || Statement::new(String::new(), &[]);
         let recorded = recording.image_columns(table);

@@ -4,14 +4,13 @@
 use super::audited_row::AuditedRow;
 use crate::engines::audit::log::{in_entry_format, table_name};
 use crate::engines::audit::operation::Operation;
-use crate::engines::audit::reading::key::{KeyReader, RowKey};
+use crate::engines::audit::reading::key;
 use crate::engines::audit::source::Source;
-use crate::pg::catalog::operators;
-use crate::pg::catalog::{self, Column, quote_ident, quote_literal};
+use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::PgSqlErrorCode;
-use pgrx::pg_sys::{self, Oid};
+use pgrx::pg_sys;
 
 /// Replaces the caller's spelling of the key with that of the equal row in the table. Keeps it if
 /// it has entries of its own, or if there is no such row.
@@ -53,7 +52,7 @@ pub fn as_in_log(audited_row: AuditedRow) -> Vec<AuditedRow> {
     let sql = format!(
         "SELECT DISTINCT {id} FROM ONLY {} l WHERE {}",
         log.name(),
-        is_equal(&value, base, text)
+        key::equals_sql(&value, base, &quote_literal(text))
     );
 
     let keys = log
@@ -78,25 +77,19 @@ fn respelled(audited_row: &AuditedRow, key: &str) -> AuditedRow {
 
 fn key_in_table(audited_row: &AuditedRow) -> Option<String> {
     let _snapshot = Snapshot::Active.enter();
-    let key = &audited_row.reader.key.columns;
-    if audited_row.reader.key.loose.iter().all(Option::is_none) {
+    let reader = &audited_row.reader;
+    if reader.key.loose.iter().all(Option::is_none) {
         return None;
     }
 
-    let of_row = |column: &Column| format!("r.{}", quote_ident(&column.name));
-    let texts: Vec<_> = key.iter().map(|column| of_row(column) + "::text").collect();
     let sql = format!(
-        "SELECT {} FROM {} r WHERE {} LIMIT 1",
-        match &texts[..] {
-            [text] => text.clone(),
-            _ => format!("jsonb_build_array({})::text", texts.join(", ")),
-        },
-        table_name(audited_row.reader.table),
-        has_key(&audited_row.reader.key, &audited_row.key)
+        "SELECT {} FROM {} t WHERE {} LIMIT 1",
+        key::argument_sql(&reader.key.names()),
+        table_name(reader.table),
+        reader.key.has_key(&audited_row.key)
     );
-
     let read = || query::value::<String>(&sql, &[]);
-    match attempt(|| in_entry_format(audited_row.reader.owner, read)) {
+    match attempt(|| in_entry_format(reader.owner, read)) {
         Ok(key) => key,
         // If the table's owner lacks the privilege to read it, keep the caller's spelling, so that
         // the history can still be read.
@@ -107,23 +100,4 @@ fn key_in_table(audited_row: &AuditedRow) -> Option<String> {
         }
         Err(failure) => failure.rethrow(),
     }
-}
-
-/// Returns SQL that checks whether row `r` of the table has the primary key `key`.
-pub fn has_key(reader: &KeyReader, key: &RowKey) -> String {
-    let parts = reader.columns.iter().zip(&key.texts);
-    let tests = parts.map(|(column, text)| {
-        let value = format!("r.{}", quote_ident(&column.name));
-        is_equal(&value, catalog::base_type(column.type_oid), text)
-    });
-    tests.collect::<Vec<_>>().join(" AND ")
-}
-
-fn is_equal(value: &str, base_type: Oid, text: &str) -> String {
-    format!(
-        "{value} {} {}::{}",
-        operators::equal(base_type, base_type).unwrap_or("=".to_owned()),
-        quote_literal(text),
-        catalog::type_name(base_type, -1)
-    )
 }

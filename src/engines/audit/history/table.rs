@@ -67,12 +67,8 @@ impl MergeJoin {
     ) -> MergeJoin {
         let name = table_name(reader.table);
         let columns = Snapshot::Latest.run(|| images::columns(reader.table, &reader.recording));
-        if reader
-            .key
-            .columns
-            .iter()
-            .any(|key| !columns.iter().any(|column| column.name == key.name))
-        {
+        let is_audited = |key: &String| columns.iter().any(|column| column.name == *key);
+        if !reader.key.names().iter().all(is_audited) {
             error::raise(error::audit::no_key(&name));
         }
 

@@ -10,6 +10,7 @@ use super::logged_table::LoggedTable;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::removal::subjects::ErasureSubjects;
 use crate::engines::audit::log::{in_entry_format, note, personal};
+use crate::engines::audit::reading::key;
 use crate::engines::audit::spec::key_columns;
 use crate::pg::context::preferring_indexes;
 use crate::pg::limited::{MB, in_scratch_memory, require_free_memory};
@@ -169,7 +170,7 @@ pub fn each_live_batch(table: &Table, mut visit: impl FnMut(&[String])) {
     if columns.is_empty() {
         return;
     }
-    let sql = format!("SELECT {} FROM {} t", live::key_sql(&columns), table.name);
+    let sql = format!("SELECT {} FROM {} t", key::stored_sql(&columns), table.name);
     let mut cursor = as_owner(table.owner, || Cursor::open(&sql, &[]));
     while !cursor.is_over() {
         let mut keys = Vec::new();

@@ -5,9 +5,9 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log::in_entry_format;
 use crate::engines::audit::log::insert_columns::greatest_number;
 use crate::engines::audit::reading::image::Image;
-use crate::engines::audit::reading::key::hashed_if;
+use crate::engines::audit::reading::key::{equals_sql, hashed_if, stored_sql};
 use crate::engines::audit::spec::key_columns;
-use crate::pg::catalog::{self, operators, quote_ident};
+use crate::pg::catalog::quote_ident;
 use crate::pg::query::{self, Record};
 use crate::pg::transaction::subtransaction::{attempt, is_about_values};
 use pgrx::pg_sys::{self, Oid};
@@ -47,18 +47,6 @@ pub fn has_keys(table: &Table, columns: &[String], keys: &[String]) -> Vec<bool>
     found
 }
 
-/// Returns SQL for the key that `columns` form in row `t`, as the log stores it: `7` or `[7, "a"]`.
-pub(super) fn key_sql(columns: &[String]) -> String {
-    match &columns
-        .iter()
-        .map(|name| format!("t.{}", quote_ident(name)))
-        .collect::<Vec<_>>()[..]
-    {
-        [one] => format!("{one}::text"),
-        parts => format!("jsonb_build_array({})::text", parts.join(", ")),
-    }
-}
-
 /// Calls `read` for each row `t` whose `columns` match one of `keys`, with that key's index.
 /// `values` is SQL that is appended to the select list, such as `, t.name`, from column 2 on.
 fn join(
@@ -82,18 +70,17 @@ fn join(
             1 => "k.key".to_owned(),
             _ => format!("(k.key::jsonb ->> {index})"),
         };
-        let equal = operators::equal(base_type, base_type).unwrap_or("=".to_owned());
-        let type_name = catalog::type_name(base_type, -1);
-        tests.push(format!(
-            "t.{} {equal} {part}::{type_name}",
-            quote_ident(name)
+        tests.push(equals_sql(
+            &format!("t.{}", quote_ident(name)),
+            base_type,
+            &part,
         ));
     }
     let by_type = format!(" WHERE {}", tests.join(" AND "));
 
     // The fallback compares texts, and scans the whole table. It is needed for hashed keys, and for
     // keys that cannot be cast, such as those of an earlier table with the same name.
-    let whole = key_sql(columns);
+    let whole = stored_sql(columns);
     let by_text = format!(
         ", unnest(ARRAY[{whole}, {}]) s (key) WHERE k.key = s.key",
         hashed_if("true", &whole)

@@ -34,11 +34,11 @@ pub use super::spec::key_columns;
 use self::erase::KeyHolders;
 use self::logged_table::LoggedTable;
 use super::history::reader::HistoryReader;
+use super::reading::key;
 use super::spec::{AuditLog, Recording};
 use crate::attachment::literal::{document, text_array};
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
-use crate::pg::catalog::quote_ident;
 use crate::pg::catalog::quote_literal;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
@@ -213,23 +213,7 @@ impl AuditedTable {
 
 /// Returns SQL for the key of row `t`, as `erase_audit_record` takes it.
 pub fn row_key(table: &Table) -> String {
-    let key = key_columns(table.oid);
-    let columns: Vec<_> = key
-        .iter()
-        .map(|name| format!("t.{}", quote_ident(name)))
-        .collect();
-    match &columns[..] {
-        [] => "NULL::text".to_owned(),
-        [column] => format!("concat({column})"),
-        _ => format!(
-            "jsonb_build_array({})::text",
-            columns
-                .iter()
-                .map(|column| format!("concat({column})"))
-                .collect::<Vec<_>>()
-                .join(", ")
-        ),
-    }
+    key::argument_sql(&key_columns(table.oid))
 }
 
 pub fn warn_of_kept(table: &Table, kept: i64) {

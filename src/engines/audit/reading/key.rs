@@ -8,7 +8,7 @@ use super::image;
 use crate::engines::audit::log::in_entry_format;
 use crate::engines::audit::log::note::TableIdentity;
 use crate::error;
-use crate::pg::catalog::{self, Column};
+use crate::pg::catalog::{self, Column, operators, quote_ident, quote_literal};
 use crate::pg::claims;
 use crate::pg::query::{self, Statement};
 use pgrx::PgRelation;
@@ -114,6 +114,26 @@ impl KeyReader {
         RowKey { texts, ids, values }
     }
 
+    pub fn names(&self) -> Vec<String> {
+        self.columns
+            .iter()
+            .map(|column| column.name.clone())
+            .collect()
+    }
+
+    /// Returns SQL that checks whether row `t` of the table has the primary key `key`.
+    pub fn has_key(&self, key: &RowKey) -> String {
+        let tests = self.columns.iter().zip(&key.texts).map(|(column, text)| {
+            let value = format!("t.{}", quote_ident(&column.name));
+            equals_sql(
+                &value,
+                catalog::base_type(column.type_oid),
+                &quote_literal(text),
+            )
+        });
+        tests.collect::<Vec<_>>().join(" AND ")
+    }
+
     /// Converts a short key of `integer`, `bigint`, `uuid` and `text` columns without a query.
     /// Returns its text and its JSON values, or `None` if SQL has to convert it.
     fn read_plain(&self, texts: &[String]) -> Option<(String, Vec<Value>)> {
@@ -133,19 +153,6 @@ impl KeyReader {
     }
 
     fn split(&self, text: &str) -> Vec<String> {
-        let wrong = || {
-            let names: Vec<_> = self
-                .columns
-                .iter()
-                .map(|column| column.name.as_str())
-                .collect();
-            error::raise(error::audit::wrong_key(
-                &self.table,
-                text,
-                &names.join(", "),
-            ))
-        };
-
         if self.columns.len() == 1 {
             return vec![text.to_owned()];
         }
@@ -157,7 +164,11 @@ impl KeyReader {
         if texts.len() == self.columns.len() && !texts.iter().any(|text| text.contains('\0')) {
             texts
         } else {
-            wrong()
+            error::raise(error::audit::wrong_key(
+                &self.table,
+                text,
+                &self.names().join(", "),
+            ))
         }
     }
 }
@@ -212,6 +223,36 @@ pub fn in_image(values: &image::Image, columns: &[String]) -> Option<String> {
     });
     let parts = parts.collect::<Option<Vec<_>>>()?;
     (!parts.is_empty()).then(|| text_of(&parts))
+}
+
+/// Returns SQL for the key that `columns` form in row `t`, as entries store it: `7` or `[7, "a"]`.
+pub fn stored_sql(columns: &[String]) -> String {
+    text_sql(columns, "")
+}
+
+/// Returns SQL for the key that `columns` form in row `t`, as [`KeyReader::read`] accepts it. Each
+/// value is printed by its type's output function, so `1.50` stays a string and keeps its digits.
+pub fn argument_sql(columns: &[String]) -> String {
+    text_sql(columns, "concat")
+}
+
+/// `function` is applied to each column, unless it is empty.
+fn text_sql(columns: &[String], function: &str) -> String {
+    let part = |name: &String| format!("{function}(t.{})", quote_ident(name));
+    match &columns.iter().map(part).collect::<Vec<_>>()[..] {
+        [] => "NULL::text".to_owned(),
+        [one] => format!("{one}::text"),
+        parts => format!("jsonb_build_array({})::text", parts.join(", ")),
+    }
+}
+
+/// Returns SQL that compares `value` with one part of a key. `text` is SQL for that part as text.
+pub fn equals_sql(value: &str, base_type: Oid, text: &str) -> String {
+    let equal = operators::equal(base_type, base_type).unwrap_or("=".to_owned());
+    format!(
+        "{value} {equal} {text}::{}",
+        catalog::type_name(base_type, -1)
+    )
 }
 
 /// Returns the texts to search for in the log's actor column: `actor` itself, and for a uuid also

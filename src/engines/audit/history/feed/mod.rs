@@ -235,11 +235,8 @@ fn normalize_operation<'a>(log: &Log, word: &'a str) -> &'a str {
 /// Returns the primary key in an image as text. Tries the current names of the key's columns, and
 /// then their previous names.
 fn key_in(table: &ListedTable, image: &Image) -> Option<String> {
-    let keys = table.aliases.iter().rev().map(|alias| &alias.identity.key);
-    let values = |names: &Vec<String>| names.iter().map(|name| image.get(name).cloned()).collect();
-    keys.filter(|names| !names.is_empty())
-        .find_map(values)
-        .map(|values: Vec<String>| key::text_of(&values))
+    let mut aliases = table.aliases.iter().rev();
+    aliases.find_map(|alias| key::in_image(image, &alias.identity.key))
 }
 
 fn changes(images: [Option<Image>; 2]) -> Option<String> {
