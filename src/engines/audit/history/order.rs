@@ -11,16 +11,13 @@ use super::column_trail::{ImagePair, NetChange, column_trail};
 use super::eulerian_trail::find;
 use super::live_row;
 use super::reader::{HistoryReader, parsed};
+use super::removals::Removals;
 use super::round_trips::{self, ChangeGroup, Period};
-use crate::engines::audit::log::{KeyType, Log, table_name};
+use crate::engines::audit::log::{KeyType, Log};
 use crate::engines::audit::reading::entry::LogEntry;
-use crate::engines::audit::reading::image::{self, Image};
+use crate::engines::audit::reading::image::Image;
 use crate::engines::audit::reading::timeline::{ChangeKind, Timeline};
-use crate::pg::catalog::lookup;
-use crate::pg::owner_rights;
-use crate::pg::query;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
-use pgrx::prelude::*;
 use std::collections::HashMap;
 use std::rc::Rc;
 
@@ -65,16 +62,11 @@ fn in_order(audited_row: &AuditedRow, mut changes: Vec<LogEntry>) -> Vec<LogEntr
     let live = || live_row::final_values(reader, &audited_row.key.ids[0]);
     order(reader, &mut changes, &truncations, live);
 
+    let mut removals = Removals::new(reader.clone());
     let mut listed = Vec::<LogEntry>::new();
     for change in changes {
-        let removes = |last: &LogEntry| {
-            let row = last.new.as_ref().map(|new| {
-                let moment = last.moment.unwrap_or(i64::MAX);
-                reader.timeline.columns.translate(new, moment, i64::MAX)
-            });
-            let table = reader.table_of(&change);
-            last.exists && table.is_some_and(|table| is_in_partition(reader, table, row.as_ref()))
-        };
+        let removes =
+            |last: &LogEntry| last.exists && removals.truncates(&change, &audited_row.key);
         if !change.is_truncation() || listed.last().is_some_and(removes) {
             listed.push(change);
         }
@@ -228,32 +220,6 @@ fn rearrange(changes: &mut [LogEntry], order: Vec<usize>) {
             .collect();
         changes.clone_from_slice(&ordered);
     }
-}
-
-/// Checks whether `row` belongs in `table`, which is the audited table or one of its partitions.
-/// Returns true if the row or the partition's bounds are unknown.
-fn is_in_partition(reader: &HistoryReader, table: pg_sys::Oid, row: Option<&Image>) -> bool {
-    if table == reader.table {
-        return true;
-    }
-    let bounds =
-        query::value::<String>("SELECT pg_get_partition_constraintdef($1)", &[table.into()]);
-    let (Some(bounds), Some(row)) = (bounds, row) else {
-        return true;
-    };
-
-    // Keep only the partition key. Other columns may have changed their types, so that their logged
-    // values would fail to convert.
-    let mut row = row.clone();
-    let keys = lookup::partition_keys(&lookup::ancestors(table));
-    row.retain(|name, _| keys.contains(name));
-    let sql = format!(
-        "SELECT {bounds} FROM jsonb_populate_record(NULL::{}, $1::jsonb)",
-        table_name(table)
-    );
-    owner_rights::as_owner(reader.owner, || {
-        query::values::<bool>(&sql, &[image::json(&row).into()])
-    }) == [true]
 }
 
 /// Checks whether a JSON text contains `"erased <32 hex digits>"`, which replaces the id of an

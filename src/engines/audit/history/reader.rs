@@ -59,7 +59,7 @@ pub struct HistoryReader {
     columns: Vec<String>,
     /// The table's virtual generated columns. Earlier releases logged them as null, and those nulls
     /// are removed when an image is read.
-    virtual_columns: Vec<String>,
+    pub virtual_columns: Vec<String>,
     pub key: KeyReader,
     /// Each list of names that the primary key's columns have had, the current one first. After a
     /// rename, that could be `[["id"], ["product_id"]]`.

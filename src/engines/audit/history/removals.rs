@@ -8,6 +8,7 @@ use super::order;
 use super::reader::HistoryReader;
 use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::{self, Image};
+use crate::engines::audit::reading::key::RowKey;
 use crate::engines::audit::reading::timeline::RemovalExtent;
 use crate::engines::audit::recording::bounds;
 use crate::pg::catalog::{self, Column, quote_ident};
@@ -70,16 +71,43 @@ impl Removals {
         let mut key = row.clone();
         key.retain(|name, _| reader.key.columns.iter().any(|column| column.name == *name));
         let key = image::json(&key);
-        truncated.chain(noted).any(|area| {
-            area.0 == RemovalExtent::Table(reader.table)
-                || may_be_in_bounds(
-                    reader,
-                    self.bounds_queries
-                        .entry(area)
-                        .or_insert_with_key(|area| bounds_query(reader, area)),
-                    &key,
-                )
-        })
+        let areas: Vec<_> = truncated.chain(noted).collect();
+        areas.into_iter().any(|area| self.may_contain(area, &key))
+    }
+
+    /// Checks whether a TRUNCATE entry is about the table, or about a partition that may contain
+    /// the row with this key.
+    pub fn truncates(&mut self, truncation: &LogEntry, key: &RowKey) -> bool {
+        let reader = &self.reader;
+        let Some(table) = reader.table_of(truncation) else {
+            return false;
+        };
+        let values = key.values.iter().map(ToString::to_string);
+        let key = image::json(&reader.key.names().into_iter().zip(values).collect());
+        self.may_contain(
+            (
+                RemovalExtent::Table(table),
+                reader.timeline.columns.present(),
+            ),
+            &key,
+        )
+    }
+
+    /// Checks whether `key`, a JSON object, lies within the area. Also returns true if the bounds
+    /// can no longer be evaluated, for example because their type was renamed.
+    fn may_contain(&mut self, area: Area, key: &str) -> bool {
+        let reader = &self.reader;
+        if area.0 == RemovalExtent::Table(reader.table) {
+            return true;
+        }
+
+        let test = &*self
+            .bounds_queries
+            .entry(area)
+            .or_insert_with_key(|area| bounds_query(reader, area));
+        let read = || query::values::<bool>(test, &[key.into(), reader.table.into()]);
+        attempt_unless_locked(|| as_owner(reader.owner, || Snapshot::Active.run(read)))
+            != Ok(vec![false])
     }
 }
 
@@ -115,16 +143,4 @@ fn bounds_query(reader: &HistoryReader, (extent, version): &Area) -> Statement {
         names.join(", ")
     );
     Statement::new(sql, &[pg_sys::TEXTOID, pg_sys::OIDOID])
-}
-
-/// Runs the query `test`, which checks whether `key` lies within a partition's bounds. Also returns
-/// true if the bounds can no longer be evaluated, for example because their type was renamed.
-fn may_be_in_bounds(reader: &HistoryReader, test: &Statement, key: &str) -> bool {
-    let read = || {
-        query::rows(test, &[key.into(), reader.table.into()], |row| {
-            row.get::<bool>(1)
-        })
-    };
-    let result = attempt_unless_locked(|| as_owner(reader.owner, || Snapshot::Active.run(read)));
-    result != Ok(vec![Some(false)])
 }

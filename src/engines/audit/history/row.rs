@@ -16,9 +16,7 @@ use crate::engines::audit::reading::image::Image;
 use crate::engines::audit::reading::timeline::ChangeKind;
 use crate::engines::audit::source::Source;
 use crate::error;
-use crate::pg::catalog::columns;
 use crate::pg::query::Snapshot;
-use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 
 /// Returns the row as it was at `time`. Returns `None` if it did not exist then, has no entries, or
@@ -110,9 +108,10 @@ fn rebuild(
         }
     }
 
-    replay
-        .values
-        .retain(|name, value| names.contains(name) || !is_virtual_null(reader.table, name, value));
+    // Release 0.5.0 logged null for a virtual generated column, which may have been renamed since.
+    replay.values.retain(|name, value| {
+        names.contains(name) || value != "null" || !reader.virtual_columns.contains(name)
+    });
     Some(replay.values)
 }
 
@@ -163,10 +162,4 @@ fn visible_row(audited_row: &AuditedRow) -> Option<Image> {
         return None;
     }
     live_row::read(reader, &audited_row.key)
-}
-
-/// Checks whether the logged JSON `value` is the null that release 0.5.0 wrote for a virtual
-/// generated column, instead of its real value.
-fn is_virtual_null(table: Oid, column: &str, value: &str) -> bool {
-    value == "null" && columns::named(table, column).is_some_and(|found| found.is_virtual())
 }
