@@ -7,7 +7,7 @@
 
 use crate::error::required;
 use crate::pg::arguments::Texts;
-use crate::pg::catalog::{self, quote_literal};
+use crate::pg::catalog::{self, literal_list, quote_literal};
 use pgrx::prelude::*;
 
 pub struct StateTable {
@@ -226,8 +226,8 @@ fn state_tables(
     ),
 > {
     let Texts(schemas) = required(schemas, "schemas");
-    let literals: Vec<_> = schemas.iter().map(|name| quote_literal(name)).collect();
-    let schemas = format!("ARRAY[{}]::text[]", literals.join(", "));
+
+    let schemas = format!("ARRAY[{}]::text[]", literal_list(schemas));
     let fill = |sql: String| {
         sql.replace("<relations>", RELATIONS)
             .replace("<schemas>", &schemas)

@@ -18,7 +18,7 @@ use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::fix::{Fix, select};
 use crate::attachment::{guard, store, stored_rules};
 use crate::pg::catalog::lookup::RelationName;
-use crate::pg::catalog::{self, quote_literal};
+use crate::pg::catalog::{self, literal_list, quote_literal};
 use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::run_and_roll_back;
 
@@ -116,12 +116,7 @@ pub fn was_ended(log: &str) -> bool {
 }
 
 fn privacy_arguments(privacy: &Privacy) -> String {
-    let names = privacy
-        .exclude
-        .iter()
-        .map(|name| quote_literal(name))
-        .collect::<Vec<_>>()
-        .join(", ");
+    let names = literal_list(&privacy.exclude);
     let exclude = (!names.is_empty()).then(|| format!(", exclude => ARRAY[{names}]"));
     let erasable = privacy.erasable.then_some(", erasable => true");
     exclude.unwrap_or_default() + erasable.unwrap_or_default()

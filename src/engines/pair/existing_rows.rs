@@ -7,7 +7,7 @@ use super::spec::CanonicalPair;
 use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::operators;
-use crate::pg::catalog::{columns, quote_ident};
+use crate::pg::catalog::{columns, ident_list, quote_ident};
 use crate::pg::query::{self, Snapshot};
 use pgrx::PgLogLevel;
 
@@ -106,7 +106,7 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
         let warning = if others.is_empty() {
             errors::rows_swapped(&name, &rows, &example)
         } else {
-            errors::columns_not_swapped(&name, &rows, &example, &listed(&others))
+            errors::columns_not_swapped(&name, &rows, &example, &ident_list(&others))
         };
         warning.report(PgLogLevel::WARNING);
     }
@@ -118,7 +118,7 @@ pub fn warn_of_sides(table: &Table, pair: &CanonicalPair) {
     let mut sided = other_columns(table, pair);
     sided.retain(|column| names_a_side(column, &pair.low, &pair.high));
     if !sided.is_empty() {
-        errors::columns_of_one_side(&table.name.to_string(), &listed(&sided))
+        errors::columns_of_one_side(&table.name.to_string(), &ident_list(&sided))
             .report(PgLogLevel::WARNING);
     }
 }
@@ -142,12 +142,4 @@ fn other_columns(table: &Table, pair: &CanonicalPair) -> Vec<String> {
     let mut all = columns::all(table.oid);
     all.retain(|one| one.generated.is_none() && one.name != pair.low && one.name != pair.high);
     all.into_iter().map(|column| column.name).collect()
-}
-
-fn listed(columns: &[String]) -> String {
-    columns
-        .iter()
-        .map(|column| quote_ident(column))
-        .collect::<Vec<_>>()
-        .join(", ")
 }

@@ -48,6 +48,21 @@ pub fn quote_literal(text: &str) -> String {
     pgrx::spi::quote_literal(text)
 }
 
+/// Returns the names as SQL lists them, such as `id, "order"`.
+pub fn ident_list(names: impl IntoIterator<Item: AsRef<str>>) -> String {
+    quoted_list(names, quote_ident)
+}
+
+/// Returns the texts as a list of SQL literals, such as `'a', 'b'`.
+pub fn literal_list(texts: impl IntoIterator<Item: AsRef<str>>) -> String {
+    quoted_list(texts, quote_literal)
+}
+
+fn quoted_list(items: impl IntoIterator<Item: AsRef<str>>, quote: fn(&str) -> String) -> String {
+    let quoted = items.into_iter().map(|item| quote(item.as_ref()));
+    quoted.collect::<Vec<_>>().join(", ")
+}
+
 /// Returns the quoted `schema.table`, whatever the search path is.
 pub fn qualified_name(relation: &PgRelation) -> String {
     quote_qualified(relation.namespace(), relation.name())

@@ -8,7 +8,7 @@
 use super::constraints::UniqueIndex;
 use super::schedule::{self, Edge, UndoStep};
 use crate::engines::audit::Operation;
-use crate::pg::catalog::quote_ident;
+use crate::pg::catalog::{ident_list, quote_ident};
 use crate::pg::query::{self, Repeated};
 use crate::pg::rows::argument_rows::with_argument_rows;
 use crate::undo::planning::target::UndoTarget;
@@ -256,11 +256,7 @@ impl UndoCommand<'_> {
                 format!("v.{}", quote_ident(name))
             }
         };
-        let names = columns
-            .iter()
-            .map(|name| quote_ident(name))
-            .collect::<Vec<_>>()
-            .join(", ");
+        let names = ident_list(columns.iter());
         let news = columns.iter().map(value).collect::<Vec<_>>().join(", ");
         let keys = target.keys(&rows);
         let values = target.record(r#"k."audit rest""#, "v", columns);

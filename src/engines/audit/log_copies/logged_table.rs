@@ -23,7 +23,7 @@ use crate::engines::audit::reading::names::TableAlias;
 use crate::engines::audit::reading::timeline::{ChangeKind, Timeline};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
-use crate::pg::catalog::{self, quote_ident, quote_literal};
+use crate::pg::catalog::{self, literal_list, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 use pgrx::pg_sys::{self, Oid};
@@ -360,7 +360,7 @@ impl LoggedTable {
     }
 
     fn is_own_sql(&self) -> String {
-        let mut groups = BTreeMap::<_, BTreeSet<String>>::new();
+        let mut groups = BTreeMap::<_, BTreeSet<_>>::new();
         for TableAlias {
             identity, until, ..
         } in &self.timeline().aliases
@@ -368,12 +368,12 @@ impl LoggedTable {
             groups
                 .entry((*until, &identity.schema))
                 .or_default()
-                .insert(quote_literal(&identity.name));
+                .insert(&identity.name);
         }
 
         let mut alternatives = vec!["false".to_owned()];
         for ((until, schema), names) in groups {
-            let names = Vec::from_iter(names).join(", ");
+            let names = literal_list(names);
             let mut tests = Vec::new();
             if let Some(column) = self.layout.find(&[Source::Table]) {
                 tests.push(format!("{column}::text IN ({names})"));

@@ -17,7 +17,7 @@ use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::reading::layout::EntryLayout;
 use crate::engines::audit::spec::{Recording, key_columns};
 use crate::error::{self, audit as errors};
-use crate::pg::catalog::{constraints, lookup, qualified_name, quote_ident};
+use crate::pg::catalog::{constraints, ident_list, lookup, qualified_name};
 use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 
@@ -102,11 +102,7 @@ pub fn findings(recordings: &[OwnRecording]) -> Vec<Finding> {
             continue;
         }
 
-        let columns = key_columns(table.oid)
-            .iter()
-            .map(|name| quote_ident(name))
-            .collect::<Vec<_>>()
-            .join(", ");
+        let columns = ident_list(key_columns(table.oid));
         let add = format!("ALTER TABLE {} ADD PRIMARY KEY", table.name);
         let (effect, fix) = if columns.is_empty() {
             (

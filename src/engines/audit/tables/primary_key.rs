@@ -4,7 +4,7 @@
 use crate::attachment::secrets;
 use crate::attachment::table::Table;
 use crate::pg::catalog::types::PgType;
-use crate::pg::catalog::{lookup, quote_ident};
+use crate::pg::catalog::{ident_list, lookup};
 use pgrx::pg_sys;
 
 /// Checks whether a column of a table may lead to a person, as `user_id` and `order_id` do.
@@ -29,8 +29,7 @@ pub fn add_statement(table: &Table, leads_to_person: PersonTest) -> Option<Strin
         .into_iter()
         .find(|key| key.iter().all(is_suitable));
     if let Some(key) = unique_key {
-        let columns: Vec<_> = key.iter().map(|name| quote_ident(name)).collect();
-        let columns = columns.join(", ");
+        let columns = ident_list(key);
         return Some(format!(
             "ALTER TABLE {} ADD PRIMARY KEY ({columns})",
             table.name

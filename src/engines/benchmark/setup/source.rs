@@ -3,7 +3,7 @@
 
 use super::series;
 use crate::error::{self, benchmark as errors};
-use crate::pg::catalog::{lookup::RelationName, quote_ident, types::PgType};
+use crate::pg::catalog::{ident_list, lookup::RelationName, quote_ident, types::PgType};
 use crate::pg::query::{self, Unpinned};
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::pg_sys::panic::ErrorReport;
@@ -88,18 +88,14 @@ impl SourceColumns {
             .into_iter()
             .chain(label.iter().map(String::as_str));
         let missing = needed.clone().filter(|name| self.type_of(name).is_none());
-        let missing = missing.map(quote_ident).collect::<Vec<_>>().join(", ");
+        let missing = ident_list(missing);
         if !missing.is_empty() {
-            let found: Vec<_> = self
-                .found
-                .iter()
-                .map(|(name, _)| quote_ident(name))
-                .collect();
+            let found = ident_list(self.found.iter().map(|(name, _)| name));
             let label: String = label
                 .iter()
                 .map(|name| format!(", {}", quote_ident(name)))
                 .collect();
-            error::raise(lacks_columns(&missing, &found.join(", "), &label));
+            error::raise(lacks_columns(&missing, &found, &label));
         }
 
         needed.filter_map(|name| self.type_of(name)).collect()

@@ -14,7 +14,7 @@ use crate::engines::audit::log_copies::{AuditedTable, Source};
 use crate::engines::person::erasure::pending;
 use crate::engines::person::map::defaults;
 use crate::engines::person::verification::is_nested_text;
-use crate::pg::catalog::{columns, quote_literal};
+use crate::pg::catalog::{columns, literal_list};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 
@@ -27,11 +27,11 @@ SELECT DISTINCT <key> FROM ONLY <log> l WHERE EXISTS (
 pub fn findings() -> Vec<Finding> {
     guard::each(defaults::declared(), |people| {
         let ids = overwritten_ids(&people.table).filter(|ids| !ids.is_empty())?;
-        let literals: Vec<_> = ids.iter().map(|id| quote_literal(id)).collect();
+
         let call = format!(
             "erase_person({}, id) FROM unnest(ARRAY[{}]) AS id",
             people.table.literal(),
-            literals.join(", ")
+            literal_list(&ids)
         );
 
         let detail = "an UPDATE after erase_person has logged previous values of the person's row";

@@ -10,7 +10,7 @@ use crate::engines::audit::log_copies::{AuditedTable, Source};
 use crate::engines::person::erasure::job;
 use crate::engines::person::map::{self, defaults};
 use crate::engines::person::starts::marks;
-use crate::pg::catalog::quote_literal;
+use crate::pg::catalog::literal_list;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 
@@ -27,14 +27,10 @@ pub fn findings() -> Vec<Finding> {
             return None;
         }
 
-        let literals = ids
-            .iter()
-            .take(MOST_IDS_IN_HINT)
-            .map(|id| quote_literal(id));
         let call = format!(
             "erase_person({}, id) FROM unnest(ARRAY[{}]) AS id",
             table.literal(),
-            literals.collect::<Vec<_>>().join(", ")
+            literal_list(ids.iter().take(MOST_IDS_IN_HINT))
         );
         // The share shows an inverted condition, such as `deleted_at IS NULL`.
         let count = format!("SELECT count(*) FROM {}", table.name);

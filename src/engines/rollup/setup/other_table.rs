@@ -6,7 +6,7 @@ use crate::engines::rollup::registry;
 use crate::error::{self, rollup as errors};
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::lookup::RelationName;
-use crate::pg::catalog::quote_literal;
+use crate::pg::catalog::{literal_list, quote_literal};
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use crate::pg::trees::expression::has_word;
 use pgrx::PgSqlErrorCode;
@@ -37,10 +37,6 @@ pub fn copying_call(sql: &str, child: Oid) -> String {
     };
 
     let literal = |table| quote_literal(&name(table).to_string());
-    let list = |columns: Vec<String>| {
-        let literals: Vec<_> = columns.iter().map(|name| quote_literal(name)).collect();
-        literals.join(", ")
-    };
     // `at_commit` prevents deadlocks between transactions that add several links, but causes them
     // if the table has another rollup without it.
     let others = registry::of_parent(child);
@@ -49,7 +45,7 @@ pub fn copying_call(sql: &str, child: Oid) -> String {
         "create_rollup({}, 'new_column', 'max(expression)', {}, child_key => ARRAY[{}], parent_key => ARRAY[{}], at_commit => {at_commit})",
         literal(child),
         literal(key.referenced),
-        list(key.referenced_names()),
-        list(key.column_names())
+        literal_list(key.referenced_names()),
+        literal_list(key.column_names())
     )
 }

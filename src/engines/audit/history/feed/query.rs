@@ -17,7 +17,7 @@ use crate::engines::audit::reading::scope::LogScope;
 use crate::engines::audit::source::Source;
 use crate::error::{self, audit as errors};
 use crate::pg::catalog::operators::BUILT_IN_EQUAL;
-use crate::pg::catalog::{lookup, quote_ident, quote_literal};
+use crate::pg::catalog::{literal_list, lookup, quote_ident};
 use crate::pg::claims;
 use crate::pg::context::{Setting, with_settings};
 use crate::pg::query::{self, Record, Snapshot, Unpinned};
@@ -181,15 +181,12 @@ impl FeedQuery {
             // A filter on `record_id` cannot tell which bulk entries, TRUNCATEs and entries under a
             // previous primary key concern the row. Read its whole history, and filter by those
             // ids.
-            let entries: Vec<_> = order::changes(audited_row)
-                .iter()
-                .map(|change| quote_literal(&change.id))
-                .collect();
+            let ids = literal_list(order::changes(audited_row).iter().map(|change| &change.id));
             let [id, id_type] =
                 ["<entry_id>", "<id_type>"].map(|placeholder| self.scope.layout.sql(placeholder));
-            let list = format!("ARRAY[{}]::{id_type}[]", entries.join(", "));
-            self.branches
-                .push(format!("{id} {BUILT_IN_EQUAL} ANY ({list})"));
+            self.branches.push(format!(
+                "{id} {BUILT_IN_EQUAL} ANY (ARRAY[{ids}]::{id_type}[])"
+            ));
             return;
         }
 
