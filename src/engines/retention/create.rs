@@ -179,7 +179,8 @@ fn warn_of_cascades(table: pg_sys::Oid, name: &str) {
         .filter_map(RelationName::of)
         .map(|name| name.to_string())
         .collect();
-    reached.sort_by(Ord::cmp);
+    reached.sort();
+    reached.dedup();
     if !reached.is_empty() && !module_script::is_running() {
         errors::cascades(name, &reached.join(", ")).report(PgLogLevel::WARNING);
     }

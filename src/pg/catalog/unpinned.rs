@@ -6,6 +6,7 @@
 //! pairs and retention policies write under the longer path that `trigger_path.rs` derives.
 
 use super::called_functions::{self, ColumnDefaults};
+use super::constraints::{self, KeyAction};
 use super::{lookup, quote_ident, scan, triggers};
 use crate::pg::query::{self, Record};
 use pgrx::PgList;
@@ -132,17 +133,14 @@ impl PathlessFunction {
 
 /// Returns the pathless functions that a write can call, also on partitions and through cascades.
 pub(super) fn called_by(table: Oid, write: TableWrite) -> Vec<PathlessFunction> {
-    if !matches!(write, TableWrite::Delete) {
-        return distinct(of_table(table, write));
-    }
-
-    let mut found = Vec::new();
-    let read = |row: &Record| (row.required(1), row.required::<Vec<String>>(2));
-    for (reached, columns) in query::rows(include_str!("cascades.sql"), &[table.into()], read) {
-        if columns.is_empty() {
-            found.extend(of_table(reached, TableWrite::Delete));
-        } else {
-            found.extend(of_table(reached, TableWrite::Update(&columns)));
+    let mut found = of_table(table, write);
+    if matches!(write, TableWrite::Delete) {
+        for key in constraints::delete_actions(table) {
+            let columns = lookup::column_names(key.table, &key.reset_columns);
+            found.extend(match key.on_delete {
+                KeyAction::Cascade => of_table(key.table, TableWrite::Delete),
+                _ => of_table(key.table, TableWrite::Update(&columns)),
+            });
         }
     }
     distinct(found)
