@@ -4,10 +4,9 @@
 use crate::error;
 use crate::pg::limited::MB;
 use crate::pg::rows::jsonb_argument::JsonbArgument;
+use crate::pg::sql_type::sql_type;
 use pgrx::callconv::{Arg, ArgAbi};
-use pgrx::pgrx_sql_entity_graph::metadata::{
-    ArgumentError, ReturnsError, ReturnsRef, SqlMappingRef, SqlTranslatable, TypeOrigin,
-};
+use pgrx::pgrx_sql_entity_graph::metadata::*;
 use pgrx::{FromDatum, PgRelation, pg_sys};
 use serde_json::Value;
 
@@ -99,13 +98,7 @@ macro_rules! argument {
 
         // SAFETY: `$sql` is the SQL type that `$type::from_polymorphic_datum` reads.
         unsafe impl SqlTranslatable for $type {
-            const TYPE_IDENT: &'static str =
-                concat!("community_core::argument::", stringify!($type));
-            const TYPE_ORIGIN: TypeOrigin = TypeOrigin::External;
-            const ARGUMENT_SQL: Result<SqlMappingRef, ArgumentError> =
-                Ok(SqlMappingRef::literal($sql));
-            const RETURN_SQL: Result<ReturnsRef, ReturnsError> =
-                Ok(ReturnsRef::One(SqlMappingRef::literal($sql)));
+            sql_type!($type, $sql);
         }
     };
 }

@@ -78,6 +78,7 @@ impl IntoDatum for Utf8 {
 macro_rules! result_type {
     ($type:ident, $sql:literal, $datum:expr) => {
         const _: () = {
+            use crate::pg::sql_type::sql_type;
             use pgrx::callconv::{BoxRet, FcInfo};
             use pgrx::pgrx_sql_entity_graph::metadata::*;
 
@@ -98,13 +99,7 @@ macro_rules! result_type {
 
             // SAFETY: `box_into` returns a datum of the SQL type `$sql`, which is declared here.
             unsafe impl SqlTranslatable for $type {
-                const TYPE_IDENT: &'static str =
-                    concat!("community_core::result::", stringify!($type));
-                const TYPE_ORIGIN: TypeOrigin = TypeOrigin::External;
-                const ARGUMENT_SQL: Result<SqlMappingRef, ArgumentError> =
-                    Ok(SqlMappingRef::literal($sql));
-                const RETURN_SQL: Result<ReturnsRef, ReturnsError> =
-                    Ok(ReturnsRef::One(SqlMappingRef::literal($sql)));
+                sql_type!($type, $sql);
             }
         };
     };

@@ -2,11 +2,10 @@
 //! to a limit.
 
 use crate::error;
+use crate::pg::sql_type::sql_type;
 use crate::pg::utf8;
 use pgrx::callconv::{Arg, ArgAbi};
-use pgrx::pgrx_sql_entity_graph::metadata::{
-    ArgumentError, ReturnsError, ReturnsRef, SqlMappingRef, SqlTranslatable, TypeOrigin,
-};
+use pgrx::pgrx_sql_entity_graph::metadata::*;
 use pgrx::{FromDatum, pg_sys};
 use std::ffi::CStr;
 
@@ -118,9 +117,5 @@ unsafe impl<'fcx> ArgAbi<'fcx> for JsonbArgument {
 
 // SAFETY: jsonb is the SQL type that `from_polymorphic_datum` reads.
 unsafe impl SqlTranslatable for JsonbArgument {
-    const TYPE_IDENT: &'static str = "community_core::JsonbArgument";
-    const TYPE_ORIGIN: TypeOrigin = TypeOrigin::External;
-    const ARGUMENT_SQL: Result<SqlMappingRef, ArgumentError> = Ok(SqlMappingRef::literal("jsonb"));
-    const RETURN_SQL: Result<ReturnsRef, ReturnsError> =
-        Ok(ReturnsRef::One(SqlMappingRef::literal("jsonb")));
+    sql_type!(JsonbArgument, "jsonb");
 }

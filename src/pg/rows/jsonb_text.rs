@@ -1,11 +1,10 @@
 //! A `jsonb` value that PostgreSQL parses from its text. pgrx's `JsonB` would need `serde_json` to
 //! parse that text, which refuses deeply nested documents.
 
+use crate::pg::sql_type::sql_type;
 use pgrx::callconv::{BoxRet, FcInfo};
 use pgrx::datum::Datum;
-use pgrx::pgrx_sql_entity_graph::metadata::{
-    ArgumentError, ReturnsError, ReturnsRef, SqlMappingRef, SqlTranslatable, TypeOrigin,
-};
+use pgrx::pgrx_sql_entity_graph::metadata::*;
 use pgrx::{IntoDatum, pg_sys};
 use std::ffi::CString;
 
@@ -37,9 +36,5 @@ unsafe impl BoxRet for JsonbText {
 
 // SAFETY: `box_into` returns a jsonb, which is the SQL type declared here.
 unsafe impl SqlTranslatable for JsonbText {
-    const TYPE_IDENT: &'static str = "community_core::JsonbText";
-    const TYPE_ORIGIN: TypeOrigin = TypeOrigin::External;
-    const ARGUMENT_SQL: Result<SqlMappingRef, ArgumentError> = Ok(SqlMappingRef::literal("jsonb"));
-    const RETURN_SQL: Result<ReturnsRef, ReturnsError> =
-        Ok(ReturnsRef::One(SqlMappingRef::literal("jsonb")));
+    sql_type!(JsonbText, "jsonb");
 }

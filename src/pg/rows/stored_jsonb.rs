@@ -1,11 +1,10 @@
 //! A `jsonb` that passes from a query to a function's result without being printed and parsed.
 
 use super::jsonb_format::{self, JsonbElement};
+use crate::pg::sql_type::sql_type;
 use pgrx::callconv::{BoxRet, FcInfo};
 use pgrx::datum::Datum;
-use pgrx::pgrx_sql_entity_graph::metadata::{
-    ArgumentError, ReturnsError, ReturnsRef, SqlMappingRef, SqlTranslatable, TypeOrigin,
-};
+use pgrx::pgrx_sql_entity_graph::metadata::*;
 use pgrx::{IntoDatum, pg_sys, varlena};
 
 /// The stored bytes of a `jsonb`, without the varlena header.
@@ -80,9 +79,5 @@ unsafe impl BoxRet for StoredJsonb {
 
 // SAFETY: `box_into` returns a jsonb, which is the SQL type declared here.
 unsafe impl SqlTranslatable for StoredJsonb {
-    const TYPE_IDENT: &'static str = "community_core::StoredJsonb";
-    const TYPE_ORIGIN: TypeOrigin = TypeOrigin::External;
-    const ARGUMENT_SQL: Result<SqlMappingRef, ArgumentError> = Ok(SqlMappingRef::literal("jsonb"));
-    const RETURN_SQL: Result<ReturnsRef, ReturnsError> =
-        Ok(ReturnsRef::One(SqlMappingRef::literal("jsonb")));
+    sql_type!(StoredJsonb, "jsonb");
 }
