@@ -158,18 +158,12 @@ impl Table {
     }
 
     pub fn survives_a_crash(&self) -> bool {
-        self.has(IS_LOGGED)
+        Snapshot::Latest.run(|| query::is_true(IS_LOGGED, &[self.oid.into()]))
     }
 
     /// Checks whether a single enforced CHECK constraint reads all of `columns`.
     pub fn has_check_on(&self, columns: &[&TableColumn]) -> bool {
         let numbers: Vec<_> = columns.iter().map(|column| column.number).collect();
         Snapshot::Latest.run(|| query::is_true(HAS_CHECK, &[self.oid.into(), numbers.into()]))
-    }
-
-    fn has(&self, sql: &'static str) -> bool {
-        !Snapshot::Latest
-            .run(|| query::values::<bool>(sql, &[self.oid.into()]))
-            .is_empty()
     }
 }

@@ -57,18 +57,11 @@ impl AuditedRow {
 
     fn has_unkeyed_for(&self, arguments: &[DatumWithOid]) -> bool {
         let reader = &self.reader;
-        if !reader.has_seen_unkeyed.get() {
-            query::for_each(&reader.any_unkeyed, &[], |_| {
-                reader.has_seen_unkeyed.set(true)
-            });
+        if !reader.has_seen_unkeyed.get() && !query::is_true(&reader.any_unkeyed, &[]) {
+            return false;
         }
-        let mut has_unkeyed = false;
-        if reader.has_seen_unkeyed.get() {
-            query::for_each(&reader.has_unkeyed, arguments, |row| {
-                has_unkeyed = row.required(1)
-            });
-        }
-        has_unkeyed
+        reader.has_seen_unkeyed.set(true);
+        query::is_true(&reader.has_unkeyed, arguments)
     }
 
     fn arguments(&self) -> Vec<DatumWithOid<'static>> {

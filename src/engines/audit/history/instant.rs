@@ -8,7 +8,7 @@
 use super::reader::HistoryReader;
 use super::statements;
 use crate::engines::audit::reading::entry::{LogEntry, timestamp};
-use crate::pg::context::with_settings;
+use crate::pg::context::preferring_indexes;
 use crate::pg::query;
 use crate::pg::transaction;
 use pgrx::prelude::*;
@@ -143,23 +143,12 @@ fn wrote_after(
     start: TimestampWithTimeZone,
     id: Option<&str>,
 ) -> bool {
-    let mut is_found = false;
-    if reader.layout.has_exact_times() {
-        let read = || {
-            query::for_each(
-                &reader.is_open,
-                &[time.into(), start.into(), id.into()],
-                |_| is_found = true,
-            )
-        };
-
-        // Force an index scan. After a large transaction, the planner expects a sequential scan to
-        // find a match at once. Usually there is none, and it would read the whole log.
-        let settings = [(c"enable_seqscan", "off")];
-        reader
-            .log
-            .owner_switch()
-            .run(|| with_settings(&settings, read));
+    if !reader.layout.has_exact_times() {
+        return false;
     }
-    is_found
+
+    // Force an index scan. After a large transaction, the planner expects a sequential scan to find
+    // a match at once. Usually there is none, and it would read the whole log.
+    let read = || query::is_true(&reader.is_open, &[time.into(), start.into(), id.into()]);
+    reader.log.owner_switch().run(|| preferring_indexes(read))
 }

@@ -299,10 +299,9 @@ fn unknown_past_reason(reader: &HistoryReader, at: TimestampWithTimeZone) -> Opt
 
     let has_earlier = || {
         let sql = reader.sql(statements::HAS_EARLIER, None);
-        !reader
+        reader
             .log
-            .with_text_settings(|| query::values::<bool>(&sql, &[at.into()]))
-            .is_empty()
+            .with_text_settings(|| query::is_true(&sql, &[at.into()]))
     };
     let has_started = at.into_inner() >= transaction::start()
         || breaks
@@ -330,9 +329,9 @@ fn has_earlier_chain(reader: &HistoryReader, at: TimestampWithTimeZone) -> bool 
         .flat_map(|alias| lane::with_lanes(&alias.identity.name))
         .collect();
     let sql = reader.log.sql(log::statements::HAS_BEGUN);
-    let found = || query::values::<bool>(&sql, &[chains.into(), at.into()]);
+    let found = || query::is_true(&sql, &[chains.into(), at.into()]);
     column.is_some_and(|column| reader.log.spec.chain_by == [column.as_str()])
-        && !reader.log.owner_switch().run(found).is_empty()
+        && reader.log.owner_switch().run(found)
 }
 
 /// Returns the key, the id of the latest entry and the differing columns of each row that does not
@@ -368,8 +367,8 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
             let mut replay = Replay::new(&reader, reader.timeline.columns.present());
             let logged = replay.apply(&changes, false).then_some(replay.values);
 
-            let columns = match (live, logged) {
-                (Some(live), _) if !latest.exists => live.values.into_keys().collect::<Vec<_>>(),
+            let columns: Vec<_> = match (live, logged) {
+                (Some(live), _) if !latest.exists => live.values.into_keys().collect(),
                 (Some(mut live), Some(logged)) => {
                     // Keep the columns that differ. A logged hash of the live value is no
                     // difference, and neither is a pseudonym that has replaced an erased person's
@@ -380,12 +379,12 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
                             .filter(|value| live.hashes.get(name) != Some(value));
                         value.is_some_and(|value| value != now && !order::has_pseudonym(value))
                     });
-                    live.values.into_keys().collect::<Vec<_>>()
+                    live.values.into_keys().collect()
                 }
                 (None, Some(logged))
                     if has_key(&reader, &logged) && !removals.was_removed(latest, &logged) =>
                 {
-                    logged.into_keys().collect::<Vec<_>>()
+                    logged.into_keys().collect()
                 }
                 _ => return None,
             };

@@ -244,7 +244,8 @@ impl Timeline {
                 });
             };
 
-            let (at, kind, what) = match &note.event {
+            let mut at = note.at;
+            let (kind, what) = match &note.event {
                 NoteEvent::TableRenamed { former, .. } => {
                     // Another table `orders` may have been renamed before ours took that name. Its
                     // older entries then count as our history, but our table lacks its rows, so
@@ -269,18 +270,16 @@ impl Timeline {
                         continue;
                     }
                     let what = format!("partition {} left the table", partition.name);
-                    (note.at, ChangeKind::Gap, what)
+                    (ChangeKind::Gap, what)
                 }
-                NoteEvent::RecordingStarted { table } if is_own(table) => (
-                    note.at,
-                    ChangeKind::Start,
-                    "the recording started".to_owned(),
-                ),
+                NoteEvent::RecordingStarted { table } if is_own(table) => {
+                    (ChangeKind::Start, "the recording started".to_owned())
+                }
                 NoteEvent::RecordSwitched {
                     table,
                     changes_only: false,
                 } if is_own(table) => {
-                    timeline.partial_until.get_or_insert(note.at);
+                    timeline.partial_until.get_or_insert(at);
                     continue;
                 }
                 NoteEvent::RecordingStopped {
@@ -291,14 +290,10 @@ impl Timeline {
                 } if is_own(table) => {
                     let mut sources = mapping.iter().flat_map(Mapping::values);
                     if *changes_only || sources.any(|source| *source == Source::NewChanged) {
-                        timeline.partial_until.get_or_insert(note.at);
+                        timeline.partial_until.get_or_insert(at);
                     }
                     timeline.left.get_or_insert(mapping.clone());
-                    (
-                        note.at,
-                        ChangeKind::Gap,
-                        "the recording was stopped".to_owned(),
-                    )
+                    (ChangeKind::Gap, "the recording was stopped".to_owned())
                 }
                 // With `record = changes`, a new primary key is a break: older UPDATE entries
                 // contain only the old key and the changed columns, so they lack the new key's
@@ -307,18 +302,10 @@ impl Timeline {
                     table,
                     changes_only: true,
                     ..
-                } if is_own(table) => (
-                    note.at,
-                    ChangeKind::Gap,
-                    "the primary key was changed".to_owned(),
-                ),
+                } if is_own(table) => (ChangeKind::Gap, "the primary key was changed".to_owned()),
                 NoteEvent::TableTruncated { table } if is_own(table) => {
                     remove(table, None);
-                    (
-                        note.at,
-                        ChangeKind::Gap,
-                        "the table was truncated".to_owned(),
-                    )
+                    (ChangeKind::Gap, "the table was truncated".to_owned())
                 }
                 NoteEvent::Gap {
                     table,
@@ -327,7 +314,6 @@ impl Timeline {
                     columns,
                     ..
                 } if is_own(table) => {
-                    let at = note.at;
                     let is_followed = columns.is_some();
                     if let Some(change) = columns {
                         timeline.columns.0.push(ColumnMigration {
@@ -343,24 +329,26 @@ impl Timeline {
                     match cause {
                         GapCause::ColumnsChanged if is_followed => continue,
                         GapCause::ColumnsChanged | GapCause::PartitionAttached => {
-                            (at, ChangeKind::IncompleteTable, detail.clone())
+                            (ChangeKind::IncompleteTable, detail.clone())
                         }
                         GapCause::MappingChanged => {
                             timeline.partial_until.get_or_insert(at);
-                            (at, ChangeKind::Gap, detail.clone())
+                            (ChangeKind::Gap, detail.clone())
                         }
                         GapCause::TableDropped => {
                             remove(table, None);
-                            (at, ChangeKind::Gap, detail.clone())
+                            (ChangeKind::Gap, detail.clone())
                         }
-                        _ => (at, ChangeKind::Gap, detail.clone()),
+                        _ => (ChangeKind::Gap, detail.clone()),
                     }
                 }
-                NoteEvent::Cut { before, .. } => (
-                    *before,
-                    ChangeKind::Pruned,
-                    "the cut part of the log ends".to_owned(),
-                ),
+                NoteEvent::Cut { before, .. } => {
+                    at = *before;
+                    (
+                        ChangeKind::Pruned,
+                        "the cut part of the log ends".to_owned(),
+                    )
+                }
                 _ => continue,
             };
 
