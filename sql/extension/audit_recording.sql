@@ -106,6 +106,7 @@ Errors:
 - 22023: The table is a partition or is not audited, or the key is invalid.
 - 42501: The caller lacks SELECT on the log, or row-level security hides some of the row's entries.
 - 55000: The entries contain only changed columns, and neither a complete entry nor the current row supplies the others.
+  Or a transaction changed a value and changed it back, and a TRUNCATE has removed the row that showed the order.
 
 Example:
 SELECT community_core.audit_row_at('customers', '42', now());

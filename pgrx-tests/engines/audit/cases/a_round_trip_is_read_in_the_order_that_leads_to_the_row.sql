@@ -47,6 +47,16 @@ ALTER TABLE seats RENAME class TO fare;
 DELETE FROM seats WHERE place = 2;
 SELECT test.equal(array_agg(r ->> 'place' ORDER BY r ->> 'place'), '{1,2}') FROM audit_table_at('seats', :'unshifted') r;
 
+-- Two equal rows swap their keys. After a TRUNCATE, one row may as well have moved there and back.
+CREATE TABLE chairs (place int PRIMARY KEY DEFERRABLE);
+INSERT INTO chairs VALUES (1), (2);
+SELECT audit_tables();
+UPDATE chairs SET place = 3 - place;
+SELECT clock_timestamp() AS swapped \gset
+TRUNCATE chairs;
+SELECT test.fails(format($$SELECT audit_row_at('chairs', '2', %L)$$, :'swapped'), '55000', 'several orders');
+SELECT test.equal(audit_row_at('chairs', '2', now()), NULL, 'the hint to ask for a later time');
+
 -- The logged value busy is outdated after a replaced column, a gap and a TRUNCATE.
 \set round_trip 'BEGIN; UPDATE machines SET state = ''busy''; UPDATE machines SET state = ''idle''; COMMIT'
 INSERT INTO machines VALUES (1, 'busy');

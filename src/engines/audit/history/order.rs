@@ -14,6 +14,7 @@ use super::reader::{HistoryReader, parsed};
 use super::removals::Removals;
 use super::round_trips::{self, ChangeGroup, Period};
 use crate::engines::audit::log::{KeyType, Log};
+use crate::engines::audit::operation::Operation;
 use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::Image;
 use crate::engines::audit::reading::timeline::{ChangeKind, Timeline};
@@ -23,6 +24,16 @@ use std::rc::Rc;
 
 /// Returns the changes of the row, the oldest first.
 pub fn changes(audited_row: &AuditedRow) -> Vec<LogEntry> {
+    history(audited_row).changes
+}
+
+pub struct RowHistory {
+    pub changes: Vec<LogEntry>,
+    /// The time of a TRUNCATE that removed the only evidence for the order of earlier changes.
+    pub unordered_until: Option<i64>,
+}
+
+pub fn history(audited_row: &AuditedRow) -> RowHistory {
     in_order(audited_row, audited_row.changes())
 }
 
@@ -45,13 +56,13 @@ pub fn stored_changes(audited_row: &AuditedRow) -> Vec<LogEntry<StoredJsonb>> {
         .into_iter()
         .map(|one| (Rc::as_ptr(&one.origin), one));
     let mut stored = HashMap::<_, _>::from_iter(by_origin);
-    let origins = ordered.iter().map(|one| Rc::as_ptr(&one.origin));
+    let origins = ordered.changes.iter().map(|one| Rc::as_ptr(&one.origin));
     origins.filter_map(|one| stored.remove(&one)).collect()
 }
 
 /// Sorts the changes, and drops each TRUNCATE unless the preceding change shows that this row
 /// existed, and may have been in the truncated table or partition.
-fn in_order(audited_row: &AuditedRow, mut changes: Vec<LogEntry>) -> Vec<LogEntry> {
+fn in_order(audited_row: &AuditedRow, mut changes: Vec<LogEntry>) -> RowHistory {
     let reader = &audited_row.reader;
     let mut truncations: Vec<_> = changes
         .iter()
@@ -60,7 +71,7 @@ fn in_order(audited_row: &AuditedRow, mut changes: Vec<LogEntry>) -> Vec<LogEntr
         .collect();
     sort_as_logged(&reader.log, &mut truncations);
     let live = || live_row::final_values(reader, &audited_row.key.ids[0]);
-    order(reader, &mut changes, &truncations, live);
+    let is_certain = order(reader, &mut changes, &truncations, live);
 
     let mut removals = Removals::new(reader.clone());
     let mut listed = Vec::<LogEntry>::new();
@@ -71,16 +82,21 @@ fn in_order(audited_row: &AuditedRow, mut changes: Vec<LogEntry>) -> Vec<LogEntr
             listed.push(change);
         }
     }
-    listed
+    let truncation = truncations.first().filter(|_| !is_certain);
+    RowHistory {
+        changes: listed,
+        unordered_until: truncation.and_then(|one| one.moment),
+    }
 }
 
-/// Sorts the changes of one row, oldest first. [`link_columns`] describes the other arguments.
+/// Sorts the changes of one row, oldest first. [`link_columns`] describes the other arguments, and
+/// the result.
 pub fn order(
     reader: &HistoryReader,
     changes: &mut [LogEntry],
     truncations: &[LogEntry],
     live: impl FnOnce() -> Image,
-) {
+) -> bool {
     // Without integer ids, whole images are also linked across transactions, whose times may be
     // only those of their starts. Partial images cannot link transactions that changed different
     // columns, so exact times are preferred for them.
@@ -93,10 +109,11 @@ pub fn order(
             .chunk_by_mut(LogEntry::shares_transaction)
             .for_each(link);
     }
-    link_columns(&reader.log, &reader.timeline, changes, truncations, live);
+    let is_certain = link_columns(&reader.log, &reader.timeline, changes, truncations, live);
     if needs_links {
         changes.split_mut(LogEntry::is_truncation).for_each(link);
     }
+    is_certain
 }
 
 /// Sorts by integer ids, which are drawn while the row is locked, and so follow the order of the
@@ -130,16 +147,17 @@ fn link(changes: &mut [LogEntry]) {
 /// of the table's `truncations`, which are sorted oldest first.
 ///
 /// A transaction that changes A to B and B to A has two possible orders. The row's other changes
-/// decide then, or else `live`, which returns the known values of the current row.
+/// decide then, or else `live`, which returns the known values of the current row. Returns false if
+/// nothing decides the order of such UPDATEs before the first TRUNCATE.
 pub fn link_columns(
     log: &Log,
     timeline: &Timeline,
     changes: &mut [LogEntry],
     truncations: &[LogEntry],
     live: impl FnOnce() -> Image,
-) {
+) -> bool {
     if changes.is_sorted_by(|one, next| !one.shares_transaction(next)) {
-        return;
+        return true;
     }
 
     let period_at = |moment: i64, truncations: usize| {
@@ -175,6 +193,17 @@ pub fn link_columns(
     let present = period_at(i64::MAX, truncations.len());
     let starts = round_trips::starts(&timeline.columns, &groups, present, live);
 
+    // An INSERT and a DELETE are logged in their order, unless a trigger deletes the new row.
+    let is_certain = groups
+        .iter()
+        .zip(&starts)
+        .zip(&parts)
+        .all(|((group, start), part)| {
+            group.is_decided(start)
+                || group.period.truncations > 0
+                || part[0].operation != Operation::Update
+        });
+
     for (part, start) in parts.iter_mut().zip(starts) {
         if part.len() > 1
             && let Some(pairs) = all_images(part)
@@ -190,6 +219,7 @@ pub fn link_columns(
             }
         }
     }
+    is_certain
 }
 
 fn all_images(changes: &[LogEntry]) -> Option<Vec<ImagePair<'_>>> {

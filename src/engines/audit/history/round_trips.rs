@@ -27,6 +27,15 @@ pub struct ChangeGroup<'a> {
     pub net: Option<NetChange<'a>>,
 }
 
+impl ChangeGroup<'_> {
+    /// Checks whether `start` has a value for each of the group's round trips.
+    pub fn is_decided(&self, start: &Image) -> bool {
+        self.net
+            .as_ref()
+            .is_none_or(|net| net.round_trips.len() == start.len())
+    }
+}
+
 #[derive(Clone, Copy, PartialEq)]
 enum Walk {
     Forwards,
@@ -51,11 +60,11 @@ pub fn starts(
         present,
         Walk::Forwards,
     );
-    let is_decided = |(group, start): (&ChangeGroup, &Image)| {
-        let net = group.net.as_ref();
-        net.is_none_or(|net| net.round_trips.len() == start.len())
-    };
-    if groups.iter().zip(&earlier).all(is_decided) {
+    if groups
+        .iter()
+        .zip(&earlier)
+        .all(|(group, start)| group.is_decided(start))
+    {
         return earlier;
     }
 

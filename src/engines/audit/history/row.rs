@@ -8,6 +8,7 @@
 
 use super::audited_row::AuditedRow;
 use super::instant::Instant;
+use super::order::RowHistory;
 use super::replay::Replay;
 use super::{live_row, order, table, version};
 use crate::engines::audit::log::table_name;
@@ -29,8 +30,20 @@ pub fn row_at(audited_row: &AuditedRow, time: TimestampWithTimeZone) -> Option<I
     // Read the entries and the current row under one snapshot. Otherwise the row could contain a
     // concurrent change that the entries lack.
     Snapshot::Active.run(|| {
-        let changes = order::changes(audited_row);
+        let RowHistory {
+            changes,
+            unordered_until,
+        } = order::history(audited_row);
         version::require_all_visible(audited_row, &changes);
+        if Some(time.into_inner()) < unordered_until {
+            let reason =
+                "the changes of this row fit several orders, and the table was truncated later";
+            error::raise(error::audit::unknown_past(
+                &table_name(reader.table),
+                reason,
+            ));
+        }
+
         let instant = Instant::of_row(reader, time, &changes);
         let (earlier, later) = changes.split_at(instant.count(&changes));
         warn_of_breaks(audited_row, &changes, earlier.len(), instant.microseconds());
