@@ -125,15 +125,6 @@ pub fn sort_as_logged<I>(log: &Log, changes: &mut [LogEntry<I>]) {
     }
 }
 
-/// Checks whether `change` can have happened after `other`, by their integer ids or else their
-/// times. Serves entries that values cannot link, such as a TRUNCATE and an INSERT.
-pub fn may_follow(log: &Log, change: &LogEntry, other: &LogEntry) -> bool {
-    match log.key_type() {
-        KeyType::Integer => change.id.parse::<i64>().ok() > other.id.parse().ok(),
-        _ => change.moment >= other.moment,
-    }
-}
-
 /// Reorders the changes so that each old image equals the previous new image. Leaves them unchanged
 /// if there is no such order.
 fn link(changes: &mut [LogEntry]) {
@@ -171,7 +162,7 @@ pub fn link_columns(
         }
     };
     let period = |change: &LogEntry| {
-        let earlier = truncations.partition_point(|one| may_follow(log, change, one));
+        let earlier = truncations.partition_point(|one| change.may_follow(one, log));
         period_at(change.moment.unwrap_or(i64::MAX), earlier)
     };
     let mut parts: Vec<_> = changes

@@ -4,7 +4,6 @@
 //! *Bounds* are a partition's constraint as SQL. Those of a removed partition are stored in the
 //! log's metadata (its *notes*).
 
-use super::order;
 use super::reader::HistoryReader;
 use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::{self, Image};
@@ -52,7 +51,7 @@ impl Removals {
         let truncated = self
             .truncations
             .iter()
-            .filter(|one| order::may_follow(&reader.log, one, latest))
+            .filter(|one| one.may_follow(latest, &reader.log))
             .filter_map(|one| reader.table_of(one));
         let truncated = truncated.map(|one| (RemovalExtent::Table(one), columns.present()));
         let noted = reader

@@ -8,6 +8,7 @@
 use super::image::Image;
 use super::layout::EntryLayout;
 use super::names::TableAlias;
+use crate::engines::audit::log::{KeyType, Log};
 use crate::engines::audit::operation::Operation;
 use crate::pg::query::Record;
 use pgrx::datum::TimestampWithTimeZone;
@@ -150,6 +151,15 @@ impl<I> LogEntry<I> {
 
     pub fn has_values(&self) -> bool {
         self.old.is_some() || self.new.is_some()
+    }
+
+    /// Checks whether this entry can have been written after `other`, by their integer ids or else
+    /// their times. Serves entries that values cannot link, such as a TRUNCATE and an INSERT.
+    pub fn may_follow(&self, other: &LogEntry<I>, log: &Log) -> bool {
+        match log.key_type() {
+            KeyType::Integer => self.id.parse::<i64>().ok() > other.id.parse().ok(),
+            _ => self.moment >= other.moment,
+        }
     }
 
     /// Checks whether one transaction wrote both entries, by its id and start time. If either entry
