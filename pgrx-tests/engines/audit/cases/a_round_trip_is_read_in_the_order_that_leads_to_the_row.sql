@@ -53,6 +53,10 @@ INSERT INTO chairs VALUES (1), (2);
 SELECT audit_tables();
 UPDATE chairs SET place = 3 - place;
 SELECT clock_timestamp() AS swapped \gset
+BEGIN;
+SELECT erase_audit_record('chairs', place::text) FROM chairs;
+SELECT test.equal(count(*), 0, 'false alarms after an erasure') FROM verify_recording('chairs');
+ROLLBACK;
 TRUNCATE chairs;
 SELECT test.fails(format($$SELECT audit_row_at('chairs', '2', %L)$$, :'swapped'), '55000', 'several orders');
 SELECT test.equal(audit_row_at('chairs', '2', now()), NULL, 'the hint to ask for a later time');

@@ -18,6 +18,11 @@ pub type RowState<'a> = BTreeMap<&'a str, &'a str>;
 /// The value of each column while the row does not exist. No JSON text is empty.
 pub const ABSENT: &str = "";
 
+/// A pseudo-column that is [`ABSENT`] or [`PRESENT`]. It orders changes whose values were erased.
+/// No real column has an empty name.
+pub const EXISTENCE: &str = "";
+pub const PRESENT: &str = "true";
+
 /// Limits the backtracking to this many steps times the number of changes. The search then gives up
 /// and keeps the logged order, so that contradictory changes cannot take exponential time.
 const TRIES: usize = 200;
@@ -70,13 +75,17 @@ impl<'a> NetChange<'a> {
 /// Returns each column of a change with its old and new value.
 fn moves(images: ImagePair<'_>) -> impl Iterator<Item = (&str, [&str; 2])> {
     let columns = images[0].or(images[1]).into_iter().flat_map(Image::keys);
-    columns.map(move |column| {
+    let columns = columns.map(move |column| {
         let values = images.map(|image| image?.get(column));
         (
             column.as_str(),
             values.map(|value| value.map_or(ABSENT, String::as_str)),
         )
-    })
+    });
+    columns.chain([(
+        EXISTENCE,
+        images.map(|image| image.map_or(ABSENT, |_| PRESENT)),
+    )])
 }
 
 /// Returns the indexes of the changes in an order in which each one's old values match the row, if

@@ -178,7 +178,8 @@ pub fn link_columns(
         .iter()
         .map(|part| ChangeGroup {
             period: period(&part[0]),
-            net: all_images(part).map(|pairs| NetChange::of(&pairs)),
+            net: NetChange::of(&known_images(part)),
+            is_erased: all_images(part).is_none(),
         })
         .collect();
     let present = period_at(i64::MAX, truncations.len());
@@ -196,9 +197,8 @@ pub fn link_columns(
         });
 
     for (part, start) in parts.iter_mut().zip(starts) {
-        if part.len() > 1
-            && let Some(pairs) = all_images(part)
-        {
+        if part.len() > 1 {
+            let pairs = known_images(part);
             let mut state = NetChange::of(&pairs).before;
             state.extend(
                 start
@@ -211,6 +211,15 @@ pub fn link_columns(
         }
     }
     is_certain
+}
+
+/// Returns the images of the changes. If any is missing, returns empty ones that only show whether
+/// the row existed.
+fn known_images(changes: &[LogEntry]) -> Vec<ImagePair<'_>> {
+    static EMPTY: Image = Image::new();
+    let existence =
+        |change: &LogEntry| [change.existed, change.exists].map(|is| is.then_some(&EMPTY));
+    all_images(changes).unwrap_or_else(|| changes.iter().map(existence).collect())
 }
 
 fn all_images(changes: &[LogEntry]) -> Option<Vec<ImagePair<'_>>> {

@@ -6,7 +6,7 @@
 //! order. The flag was the same before and after the transaction, so any other transaction that
 //! shows it decides the order, and so does the current row.
 
-use super::column_trail::{ABSENT, NetChange};
+use super::column_trail::{ABSENT, EXISTENCE, NetChange, PRESENT};
 use crate::engines::audit::reading::columns::ColumnHistory;
 use crate::engines::audit::reading::image::Image;
 
@@ -20,19 +20,18 @@ pub struct Period {
     pub gaps: usize,
 }
 
-/// The changes of one row by one transaction within one period. `net` is `None` if their values
-/// were erased.
+/// The changes of one row by one transaction within one period.
 pub struct ChangeGroup<'a> {
     pub period: Period,
-    pub net: Option<NetChange<'a>>,
+    pub net: NetChange<'a>,
+    /// Some of their values were erased, so `net` only says whether the row existed.
+    pub is_erased: bool,
 }
 
 impl ChangeGroup<'_> {
     /// Checks whether `start` has a value for each of the group's round trips.
     pub fn is_decided(&self, start: &Image) -> bool {
-        self.net
-            .as_ref()
-            .is_none_or(|net| net.round_trips.len() == start.len())
+        self.net.round_trips.len() == start.len()
     }
 }
 
@@ -68,6 +67,12 @@ pub fn starts(
         return earlier;
     }
 
+    let mut live = live();
+    if let Some(value) = live.values().next() {
+        let existence = if value == ABSENT { ABSENT } else { PRESENT };
+        live.insert(EXISTENCE.to_owned(), existence.to_owned());
+    }
+
     // A value from before a gap may be outdated, so it counts only if nothing else is known.
     let mut starts = walk(
         columns,
@@ -76,13 +81,7 @@ pub fn starts(
         present,
         Walk::ForwardsAcrossGaps,
     );
-    let later = walk(
-        columns,
-        groups.iter().rev(),
-        live(),
-        present,
-        Walk::Backwards,
-    );
+    let later = walk(columns, groups.iter().rev(), live, present, Walk::Backwards);
     for ((start, later), earlier) in starts.iter_mut().zip(later.into_iter().rev()).zip(earlier) {
         start.extend(later);
         start.extend(earlier);
@@ -116,11 +115,12 @@ fn walk<'a>(
         }
         period = group.period;
 
+        if group.is_erased {
+            row.retain(|column, _| column == EXISTENCE);
+        }
+
+        let net = &group.net;
         let mut start = Image::new();
-        let Some(net) = &group.net else {
-            row.clear();
-            return start;
-        };
         for (&column, values) in &net.round_trips {
             let Some(value) = row.get(column) else {
                 continue;
