@@ -61,6 +61,18 @@ TRUNCATE chairs;
 SELECT test.fails(format($$SELECT audit_row_at('chairs', '2', %L)$$, :'swapped'), '55000', 'several orders');
 SELECT test.equal(audit_row_at('chairs', '2', now()), NULL, 'the hint to ask for a later time');
 
+-- A row gets key 2, and a trigger then updates it. Only the entry of the move is erased.
+CREATE TABLE desks (id int PRIMARY KEY, moves int);
+INSERT INTO desks VALUES (1, 0);
+CREATE FUNCTION count_move() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN UPDATE desks SET moves = moves + 1; RETURN NULL; END';
+CREATE TRIGGER count_move AFTER UPDATE OF id ON desks FOR EACH ROW EXECUTE FUNCTION count_move();
+SELECT audit_tables();
+SELECT set_option('desks', 'record', 'rows'), clock_timestamp() AS unmoved \gset
+UPDATE desks SET id = 2;
+SELECT erase_audit_record('desks', '1');
+SELECT test.equal(audit_row_at('desks', '2', :'unmoved'), NULL, 'before the move');
+SELECT test.equal(audit_row_at('desks', '2', now()), '{"id": 2, "moves": 1}');
+
 -- The logged value busy is outdated after a replaced column, a gap and a TRUNCATE.
 \set round_trip 'BEGIN; UPDATE machines SET state = ''busy''; UPDATE machines SET state = ''idle''; COMMIT'
 INSERT INTO machines VALUES (1, 'busy');

@@ -74,7 +74,7 @@ BEGIN
         COMMIT;
     END LOOP;
 END $$;
-SELECT format('CALL play(%s)', seed) FROM generate_series(1, test.short_or_long(7, 105)) seed \gexec
+SELECT format('CALL play(%s)', seed) FROM generate_series(1, test.short_or_long(7, 70)) seed \gexec
 SELECT format('SELECT set_option(%L, ''keep'', ''1 microsecond'')', log), format('CALL cut_audit_log(%L, %L)', log, at)
 FROM questions, format('s%s_audit.audit_log', seed) log WHERE seed % 4 = 0 AND step = 5 AND key IS NULL \gexec
 

@@ -271,6 +271,9 @@ impl HistoryReader {
                 }
                 "bulk_ids" => "NULL::pg_catalog.text[]".to_owned(),
                 "is_wanted" => self.is_wanted(),
+                "is_id" if self.can_compare(Source::Key) => layout.is_among(Source::Key),
+                "is_old_id" if self.can_compare(Source::OldKey) => layout.is_among(Source::OldKey),
+                "is_id" | "is_old_id" => "NULL".to_owned(),
                 "is_of_table" => layout.is_named(&self.timeline.aliases),
                 "may_move" if self.stores_old_keys() => layout.sql("<old_key> IS NOT NULL"),
                 "may_move" => "true".to_owned(),

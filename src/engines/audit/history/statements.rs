@@ -11,12 +11,14 @@
 //! parameter is its primary key as JSON, such as `{"id": 42}`. They qualify every name, because
 //! they run under the caller's search path, which the log's policies may need.
 
-/// Reads the entries that have the row's key in `record_id` or `old_record_id`.
+/// Reads the entries that have the row's key in `record_id` or `old_record_id`. If the images were
+/// erased, those two columns still show whether an UPDATE moved the row to or from the key.
 ///
 /// Here and in [`UNMOVED`], `IS TRUE` keeps the table's name from being an index condition by
 /// itself. Without statistics, the planner would expect it to match fewer entries than the key.
 pub const KEYED: &str = "
-SELECT <facts>, r.before, r.after, true, <may_move> AND <had_key>, <may_move> AND <has_key>
+SELECT <facts>, r.before, r.after, true,
+       <may_move> AND coalesce(<had_key>, <is_old_id>), <may_move> AND coalesce(<has_key>, <is_id>)
 FROM ONLY <log> l, LATERAL (SELECT <old>, <new>) r (before, after)
 WHERE (<is_wanted>) AND <id> IS NOT NULL AND (<is_of_table>) IS TRUE";
 
