@@ -4,7 +4,7 @@
 use super::live;
 use super::logged_table::{DatedColumn, LoggedTable, NOW};
 use crate::attachment::table::Table;
-use crate::engines::audit::history::order;
+use crate::engines::audit::history::{live_row, order};
 use crate::engines::audit::log::personal;
 use crate::engines::audit::log::removal::erase::erase_subjects;
 use crate::engines::audit::log::removal::subjects::ErasureSubjects;
@@ -160,9 +160,18 @@ pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<LogEnt
         order::sort_as_logged(&logged.layout.log, entries);
         // If an application's trigger updates the row again, that nested statement is logged before
         // the outer one. So reorder each transaction's entries by matching old to new values.
-        logged.link_entries(key, entries);
+        link(logged, key, entries);
     }
     found
+}
+
+/// Reorders each transaction's entries about the row with `key`, by matching old to new values.
+pub(super) fn link(logged: &LoggedTable, key: &str, entries: &mut [LogEntry]) {
+    let live = || match logged.reader() {
+        Some(reader) => live_row::final_values(reader, key),
+        None => Image::new(),
+    };
+    order::link_columns(&logged.layout.log, logged.timeline(), entries, &[], live);
 }
 
 /// Returns the current values of `columns`, as `->>` prints them, for each of `keys` that still has

@@ -6,8 +6,6 @@
 //! table's audit triggers, and notes are the log's metadata on events such as renames.
 
 use crate::attachment::table::Table;
-use crate::engines::audit::history::live_row;
-use crate::engines::audit::history::order;
 use crate::engines::audit::history::reader::HistoryReader;
 use crate::engines::audit::log::access;
 use crate::engines::audit::log::audited_tables;
@@ -17,7 +15,6 @@ use crate::engines::audit::log::options;
 use crate::engines::audit::log::personal::ValueFormat;
 use crate::engines::audit::log::removal::postponed;
 use crate::engines::audit::log::{KeyType, Log};
-use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::layout::{EntryLayout, of_log};
 use crate::engines::audit::reading::names::TableAlias;
 use crate::engines::audit::reading::timeline::{ChangeKind, Timeline};
@@ -169,15 +166,6 @@ impl LoggedTable {
             KnownBy::Recording(reader) => &reader.timeline,
             KnownBy::Names(timeline) => timeline,
         }
-    }
-
-    /// Reorders each transaction's entries about the row with `key`, by matching old to new values.
-    pub(super) fn link_entries(&self, key: &str, entries: &mut [LogEntry]) {
-        let live = || match self.reader() {
-            Some(reader) => live_row::final_values(reader, key),
-            None => BTreeMap::new(),
-        };
-        order::link_columns(&self.layout.log, self.timeline(), entries, &[], live);
     }
 
     pub fn log(&self) -> Table {

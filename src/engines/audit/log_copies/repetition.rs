@@ -224,7 +224,7 @@ impl ErasedRows {
                 later.retain(|entry| written.get(&entry.id) >= Some(&self.positions[key]));
                 later.sort_by_key(|entry| written[&entry.id]);
                 // If a trigger updates a new row, that UPDATE is logged before the row's INSERT.
-                logged.link_entries(key, &mut later);
+                entries::link(&logged, key, &mut later);
                 visit(key, later);
             }
         }
