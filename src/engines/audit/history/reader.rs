@@ -302,6 +302,7 @@ impl HistoryReader {
         }
     }
 
+    /// Returns SQL that is true for an entry of the table whose key or previous key is in $1.
     fn is_wanted(&self) -> String {
         let test = |source: Source| {
             if self.can_compare(source.clone()) {
@@ -310,13 +311,17 @@ impl HistoryReader {
                 "false".to_owned()
             }
         };
-        // The index on the key also has the table's name, unlike that on the previous key.
+        let [has_key, had_key] = [Source::Key, Source::OldKey].map(test);
         let is_of_table = self.layout.is_named(&self.timeline.aliases);
-        format!(
-            "{} AND {is_of_table} OR {}",
-            test(Source::Key),
-            test(Source::OldKey)
-        )
+        // IS TRUE keeps the planner from moving the table's name out of the OR. With outdated
+        // statistics, it would search the default log's index `(record_id, table_name)` by that
+        // name alone. A custom log may have no better index.
+        let barrier = if self.stores_old_keys() {
+            " IS TRUE"
+        } else {
+            ""
+        };
+        format!("{has_key} AND {is_of_table} OR {had_key} AND ({is_of_table}){barrier}")
     }
 
     /// Returns SQL that checks whether `image` contains one of the parameters from $2 on, which are

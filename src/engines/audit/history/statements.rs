@@ -13,20 +13,16 @@
 
 /// Reads the entries that have the row's key in `record_id` or `old_record_id`. If the images were
 /// erased, those two columns still show whether an UPDATE moved the row to or from the key.
-///
-/// Here and in [`UNMOVED`], `IS TRUE` keeps the table's name from being an index condition by
-/// itself. Without statistics, the planner would expect it to match fewer entries than the key.
 pub const KEYED: &str = "
 SELECT <facts>, r.before, r.after, true,
        <may_move> AND coalesce(<had_key>, <is_old_id>), <may_move> AND coalesce(<has_key>, <is_id>)
 FROM ONLY <log> l, LATERAL (SELECT <old>, <new>) r (before, after)
-WHERE (<is_wanted>) AND <id> IS NOT NULL AND (<is_of_table>) IS TRUE";
+WHERE (<is_wanted>) AND <id> IS NOT NULL";
 
 /// Reads the row's entries and all unkeyed entries of the table, without searching in images. The
 /// result is usable only if it contains no unkeyed entry and no change of the key. Needs only `$1`.
 pub const UNMOVED: &str = "
-SELECT <facts>, <old>, <new>, true, false, false FROM ONLY <log> l
-WHERE (<is_wanted> OR <id> IS NULL AND <is_of_table>) AND (<is_of_table>) IS TRUE";
+SELECT <facts>, <old>, <new>, true, false, false FROM ONLY <log> l WHERE <is_wanted> OR <id> IS NULL AND <is_of_table>";
 
 /// Checks whether the table has any unkeyed entry. Most tables have none, so that [`HAS_UNKEYED`]
 /// and [`UNKEYED`] need not run.
