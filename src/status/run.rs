@@ -185,8 +185,9 @@ impl MaintenanceRun {
 }
 
 /// Orders the tasks by when they were last started, so those that the last run did not reach come
-/// first. The initial batch size of a slow task is halved for each unfinished attempt, down to
-/// [`FEWEST_ROWS`].
+/// first. Among those of one run, an unfinished task comes first, because it may have begun too
+/// late. A slow task waits for its turn nonetheless, and its initial batch size is halved for each
+/// unfinished attempt, down to [`FEWEST_ROWS`].
 fn plan(deadline: Deadline) -> VecDeque<QueuedTask> {
     let mut is_complete = true;
     let tasks = as_state_owner(|| {
@@ -201,7 +202,7 @@ fn plan(deadline: Deadline) -> VecDeque<QueuedTask> {
     let statements: Vec<_> = tasks.iter().map(|task| task.statement.clone()).collect();
     let known = as_state_owner(|| progress::list(statements, is_complete));
     let of = |task: &Task| known.get(&task.statement).copied().unwrap_or_default();
-    tasks.sort_by_cached_key(|task| (of(task).last, of(task).unfinished > 0));
+    tasks.sort_by_cached_key(|task| (of(task).last, of(task).unfinished == 0));
     let last_run = tasks.last().and_then(|task| of(task).last);
 
     // Make the first batch fit into the time limit, assuming five rows per millisecond, which even
