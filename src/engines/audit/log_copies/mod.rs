@@ -27,7 +27,6 @@ pub mod stopped;
 
 pub use super::log::removal::{postponed, waiting};
 pub use super::reading::entry::{EntryOrigin, LogEntry};
-pub use super::reading::layout::{NEW, OLD};
 pub use super::source::Source;
 pub use super::spec::key_columns;
 
