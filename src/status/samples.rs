@@ -6,7 +6,7 @@ use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::guard;
 use crate::engines::retention::due::{self, ScanExtent};
 use crate::engines::retention::{policy, timestamps};
-use crate::engines::rollup::repair::sample;
+use crate::engines::rollup::repair::{imports, sample};
 
 const SAMPLED_PARENTS: i32 = 100;
 /// Counting a policy's expired rows stops here. `retention_due.sql` compares the count with the
@@ -42,8 +42,19 @@ pub fn retention() -> Vec<Finding> {
 }
 
 pub fn counters() -> Vec<Finding> {
+    let imported = std::cell::LazyCell::new(imports::rollups);
     let mut findings = sample::check(SAMPLED_PARENTS, |(parent, column, sampled, wrong)| {
-        let arguments = [parent.into(), column.into(), sampled.into(), wrong.into()];
+        let may_be_imported = wrong > 0
+            && imported
+                .iter()
+                .any(|(_, rollup)| rollup.parent == parent && rollup.column == column);
+        let arguments = [
+            parent.into(),
+            column.into(),
+            sampled.into(),
+            wrong.into(),
+            may_be_imported.into(),
+        ];
         sql_check::findings(include_str!("queries/counter_drift.sql"), &arguments)
     });
     findings.sort_by(|one, other| one.object.cmp(&other.object));

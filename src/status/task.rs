@@ -160,8 +160,10 @@ impl Task {
     /// Executes the task's statement once. Unlike in [`Task::step`], a verification covers the
     /// whole table, however large.
     pub fn run_statement(&self) -> TaskOutcome {
-        if matches!(self.work, Work::Rollups { .. } | Work::Log(_)) {
-            return verify_whole(&self.statement);
+        match &self.work {
+            Work::Rollups { parent, .. } => return verify_rollups(parent),
+            Work::Log(_) => return verdict(count_rows(&self.statement)),
+            _ => (),
         }
         if let Work::Daily(check, table) = self.work {
             if let Some(table) = Table::of(table) {
@@ -188,9 +190,6 @@ impl Task {
     /// policies and verifications; other tasks choose their own batch size.
     pub fn step(&mut self, identity: RunIdentity, rows: i64) -> TaskOutcome {
         let statement = self.statement.as_str();
-        let verify =
-            |sliced: Option<TaskOutcome>| sliced.unwrap_or_else(|| verify_whole(statement));
-
         match &mut self.work {
             Work::Statement
             | Work::Batches
@@ -213,11 +212,13 @@ impl Task {
             Work::Validation(parent) => as_state_owner(|| validate_batch(*parent)),
             Work::Rollups { parent, children } => as_state_owner(|| {
                 let pages = Pages::of(parent, children);
-                verify(pages.and_then(|pages| verification::step(statement, &pages, rows)))
+                let sliced = pages.and_then(|pages| verification::step(statement, &pages, rows));
+                sliced.unwrap_or_else(|| verify_rollups(parent))
             }),
-            Work::Log(log) => {
-                as_state_owner(|| verify(verification::step(statement, &Chains::of(*log), rows)))
-            }
+            Work::Log(log) => as_state_owner(|| {
+                let sliced = verification::step(statement, &Chains::of(*log), rows);
+                sliced.unwrap_or_else(|| verdict(count_rows(statement)))
+            }),
         }
     }
 }
@@ -299,9 +300,14 @@ fn log_verifications() -> Vec<OrderedTask> {
     audit::slices::own_logs().into_iter().map(task).collect()
 }
 
-/// Runs a `verify_counters()` or `verify_audit()` statement. Each returned row counts as a fault.
-fn verify_whole(statement: &str) -> TaskOutcome {
-    match count_rows(statement) {
+/// Verifies all rows of `parent`. Unlike `verify_counters()`, it accepts imported values.
+fn verify_rollups(parent: &str) -> TaskOutcome {
+    let count = |table: Table| engines::rollup::count_differences(table.oid, "true");
+    verdict(Table::parse(parent).map_or(0, count))
+}
+
+fn verdict(faults: usize) -> TaskOutcome {
+    match faults {
         0 => TaskOutcome::Done,
         faults => TaskOutcome::faults(faults),
     }

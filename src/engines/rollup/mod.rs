@@ -310,10 +310,11 @@ fn verify_counters(
 
 /// Counts the wrong rollup values in the rows of `parent` that satisfy an SQL `condition` on the
 /// alias `p`. `maintain()` uses it to verify a table one range of pages at a time. Skips rollups
-/// that `validate_rollups` or an upgrade has still to count.
+/// that `validate_rollups` or an upgrade has still to count, and those that may hold imported values.
 pub fn count_differences(parent: pg_sys::Oid, condition: &str) -> usize {
     let mut count = 0;
-    inspect::each_counted(Some(parent), |group| {
+    let is_exact = |_: &_, rollup: &_| !repair::imports::may_hold_imports(rollup);
+    inspect::each_counted_if(inspect::of_caller(Some(parent)), is_exact, |group| {
         let parents = format!("{} WHERE {condition}", group.all_parents());
         count += query::rows(&group.differences(&parents), &[], |_| ()).len();
     });

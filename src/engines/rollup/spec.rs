@@ -268,12 +268,6 @@ impl Rollup {
         )
     }
 
-    /// Checks whether the application can store a value that stands for a child row which it never
-    /// inserted, such as the `last_purchase_date` of a customer who was imported without sales.
-    pub fn may_hold_imports(&self) -> bool {
-        !self.protect && self.kind.selects_one_row()
-    }
-
     pub fn has_column_of(&self, other: &Rollup) -> bool {
         self.parent == other.parent && self.column == other.column
     }

@@ -19,7 +19,7 @@ SELECT test.holds(:'said' !~ 'ERROR|no longer excluded', :'said');
 CALL community_core.catch_up();
 SELECT community_core.run_maintenance_task($$SELECT * FROM community_core.verify_counters('tenancy.customers')$$);
 SELECT test.equal(test.dates(), 1, 'dates after the update');
-SELECT test.equal(count(*), 2, 'findings that say what a recount overwrites') FROM test.hints() AS hint
+SELECT test.equal(count(*), 1, 'findings that say what a recount overwrites') FROM test.hints() AS hint
 WHERE hint ~ 'may overwrite imported values of tenancy.customers.last_purchase_date.*row of tenancy.revenue can also replace';
 SELECT test.hints() \gexec
 SELECT test.equal(test.dates(), 1, 'dates after the unchanged hints');

@@ -1,4 +1,4 @@
-//! Keeps the hints of `status()` from overwriting imported values.
+//! Keeps `status()` and `maintain()` from treating imported values as faults.
 //!
 //! `customers.last_purchase_date` is the latest date in `revenue`, but a customer may have been
 //! imported with a date and without sales. `recount_counters('customers')` would set that date to
@@ -6,37 +6,65 @@
 
 use super::inspect;
 use crate::attachment::finding::Finding;
-use crate::attachment::fix::Fix;
+use crate::attachment::fix::{self, Fix};
+use crate::engines::rollup::spec::Rollup;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::quote_literal;
+use crate::state::module_tables;
 
-/// Turns each repair that recounts a table with such a column into a choice.
+/// Checks whether a value of the rollup can stand for a child row that was never inserted. Only a
+/// module's column can, because `create_rollup` has recounted the application's own.
+pub fn may_hold_imports(rollup: &Rollup) -> bool {
+    !rollup.protect
+        && rollup.kind.selects_one_row()
+        && RelationName::parse(&rollup.parent)
+            .is_some_and(|table| module_tables::columns(&table).contains(&rollup.column))
+}
+
+/// Returns the current user's rollups that may hold imported values, each with its child table.
+pub fn rollups() -> Vec<(RelationName, Rollup)> {
+    let mut all = Vec::new();
+    for (child, spec) in inspect::of_caller(None) {
+        let own = spec.counters.into_iter().filter(may_hold_imports);
+        all.extend(own.map(|rollup| (child.name.clone(), rollup)));
+    }
+    all
+}
+
+/// Turns each recount of such a rollup into a choice. The statements before it, such as those that
+/// enable a trigger, remain a repair.
 pub fn ask_before_recount(mut findings: Vec<Finding>) -> Vec<Finding> {
-    let children = std::cell::LazyCell::new(|| inspect::of_caller(None));
+    let rollups = std::cell::LazyCell::new(rollups);
     for finding in &mut findings {
         let [Fix::Repair(repair)] = &finding.fixes[..] else {
             continue;
         };
+        let Some((start, child, rollup)) = rollups
+            .iter()
+            .find_map(|(child, rollup)| Some((find_recount(&repair.sql, rollup)?, child, rollup)))
+        else {
+            continue;
+        };
 
-        let mut columns = Vec::new();
-        let mut advice = Vec::new();
-        for (child, spec) in children.iter() {
-            for rollup in spec.counters.iter().filter(|one| one.may_hold_imports()) {
-                let recount = format!("recount_counters({})", quote_literal(&rollup.parent));
-                if repair.sql.contains(&recount) {
-                    columns.push(rollup.title());
-                    advice.push(Fix::advice(format!(
-                        "A new, changed or deleted row of {} can also replace an imported {}. To keep the imported values, insert the rows that they stand for.",
-                        child.name, rollup.column
-                    )));
-                }
-            }
-        }
-
-        if !columns.is_empty() {
-            let columns = columns.join(" and ");
-            let condition = format!("if the recount may overwrite imported values of {columns}");
-            finding.fixes = [vec![Fix::choice(condition, &repair.sql)], advice].concat();
-        }
+        let (before, recount) = repair.sql.split_at(start);
+        let safe = before.strip_suffix("; ");
+        let mut fixes = Vec::from_iter(safe.map(|sql| Fix::repair(&repair.condition, sql)));
+        let title = rollup.title();
+        let condition = format!("if the recount may overwrite imported values of {title}");
+        fixes.push(Fix::choice(condition, recount));
+        fixes.push(Fix::advice(format!(
+            "A new, changed or deleted row of {child} can also replace an imported {}. To keep the imported values, insert the rows that they stand for.",
+            rollup.column
+        )));
+        finding.fixes = fixes;
     }
     findings
+}
+
+/// Returns the offset of the statement in `sql` that recounts `rollup`.
+fn find_recount(sql: &str, rollup: &Rollup) -> Option<usize> {
+    let [parent, column] = [&*rollup.parent, &rollup.column].map(quote_literal);
+    let find = |call: String| sql.find(&fix::select(&call));
+    find(format!("recount_counters({parent})"))
+        .or_else(|| find(format!("create_rollup({parent}, {column}")))
 }

@@ -3,7 +3,7 @@
 //! [`inspect`] finds and locks the tables, and [`recount`] corrects their wrong rows. [`validate`]
 //! does so in batches for a new rollup, and [`partition_rows`] handles an attached or detached
 //! partition. [`sample`] only checks a few rows, for `status()` and `counter_drift()`.
-//! [`imports`] marks the recounts in hints that could overwrite imported values.
+//! [`imports`] finds the rollups whose imported values a recount would overwrite.
 
 pub mod imports;
 pub mod inspect;
