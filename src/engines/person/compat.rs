@@ -1,15 +1,13 @@
 //! Warns during an upgrade about each column of the personal data map whose rows are now exported,
 //! or erased from the audit logs, differently than in an earlier release.
 
+use super::declarations::declare::warn_of_lost_people;
 use super::map;
 use super::map::case::{ErasureScope, LinkCase};
-use super::map::defaults::{self, Declared};
-use super::map::foreign_keys::ForeignKeys;
+use super::map::defaults;
 use super::map::link::{Link, Withheld};
 use super::map::personal_columns::{ValueColumn, has_staying_rows};
-use super::questions::wording::call_for_people;
 use super::spec::Holds;
-use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::AuditedTable;
 use crate::engines::person::erasure::job;
 use crate::error::person as errors;
@@ -21,16 +19,14 @@ use pgrx::PgLogLevel;
 /// Warns about the links through which release 0.12.0 erased or exported more, by a guess.
 pub fn warn_of_dropped_guesses() {
     let had_personal_columns = as_state_owner(state::compat::finish_upgrade_from_0_12_0);
-    let declared = defaults::declared();
-    if declared.len() < 2 && !had_personal_columns {
+    if defaults::declared().len() < 2 && !had_personal_columns {
         return;
     }
 
-    let keys = ForeignKeys::read();
     let audited = AuditedTable::tables();
     for link in map::links() {
-        if link.entry.holds == Holds::Person && link.action.is_none() && !link.is_default() {
-            warn_of_lost_people(&link, &declared, &keys);
+        if !link.is_default() && !module_tables::contains(&link.table.name) {
+            warn_of_lost_people(&link);
         }
         if had_personal_columns
             && audited.contains(&link.table.oid)
@@ -39,23 +35,6 @@ pub fn warn_of_dropped_guesses() {
         {
             warn_of_fewer_personal_columns(&link);
         }
-    }
-}
-
-fn warn_of_lost_people(link: &Link, declared: &[Declared], keys: &ForeignKeys) {
-    if link.is_key_of_people() || link.entry.stays && !link.entry.exported {
-        return;
-    }
-    let mut lost = defaults::people_before_0_13_0(link, declared, keys);
-    lost.retain(|people| !link.people.contains(people));
-    for people in lost.into_iter().filter_map(Table::of) {
-        errors::people_no_longer_guessed(
-            &link.table.name.to_string(),
-            &link.column.name,
-            &people.name.to_string(),
-            &call_for_people(link, &people),
-        )
-        .report(PgLogLevel::WARNING);
     }
 }
 

@@ -21,8 +21,7 @@ RETURN (SELECT string_agg(data ->> 'body', ' ' ORDER BY data ->> 'body') FROM ex
 SELECT test.holds(hint ~ $$'public.diaries', 'author_id', 'public.users'$$ AND hint ~ $$'public.diaries', 'author_id', 'public.admin_users'$$, hint) FROM test.asked;
 
 -- A type column confirms the namesake, and user_id means users.
-SELECT test.fails($$SELECT declare_rows('diaries', 'author_id', 'own')$$, '22023', 'several tables of people.*declare_parent');
-SELECT declare_rows('memos', 'author_id', 'own');
+SELECT declare_rows('diaries', 'author_id', 'own'), declare_rows('memos', 'author_id', 'own');
 SELECT declare_rows('drafts', 'user_id', 'own'), declare_personal_data('notes', 'author_id', exported => false);
 SELECT test.equal(test.exported('admin_users'), 'memo'), test.equal(test.exported('users'), 'draft');
 SELECT test.holds(detail ~ 'notes.author_id has no foreign key, and fits several', detail) FROM test.asked;

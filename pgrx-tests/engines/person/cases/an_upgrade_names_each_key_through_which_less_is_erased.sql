@@ -5,15 +5,13 @@ CREATE SCHEMA market;
 CREATE TABLE traders (id int PRIMARY KEY);
 CREATE TABLE clerks (id int PRIMARY KEY);
 CREATE TABLE notices (id int PRIMARY KEY, author_id int NOT NULL REFERENCES clerks, body text);
-CREATE TABLE diaries (id int PRIMARY KEY, clerk_id int, body text);
+CREATE TABLE diaries (id int PRIMARY KEY, author_id int, body text);
 CREATE TABLE notes (id int PRIMARY KEY, author_id int, body text);
 CREATE TABLE ratings (id int PRIMARY KEY, buyer_id int NOT NULL REFERENCES traders, seller_id int NOT NULL REFERENCES traders, status text, stars int);
 CREATE TABLE pages (id int PRIMARY KEY, trader_id int REFERENCES traders, etag text, body text);
 SELECT audit_tables(schema => 'market'), declare_people('traders'), declare_people('clerks');
 SELECT declare_rows('ratings', 'buyer_id', 'own'), declare_rows('pages', 'trader_id', 'shared'), declare_rows('pages', 'etag', 'no');
-SELECT declare_personal_data('diaries', 'clerk_id'), declare_personal_data('notes', 'author_id', exported => false);
--- This library would refuse the declaration that release 0.12.0 has stored for diaries.author_id.
-ALTER TABLE diaries RENAME clerk_id TO author_id;
+SELECT declare_personal_data('diaries', 'author_id'), declare_personal_data('notes', 'author_id', exported => false);
 CREATE FUNCTION test.named(said text) RETURNS text
 RETURN (SELECT string_agg(found[2] || '.' || found[1], ' ') FROM regexp_matches(said, 'WARNING[^\n]*column "(\w+)" of market.(\w+) no', 'g') AS found);
 

@@ -17,6 +17,11 @@ CREATE FUNCTION exported(name text) RETURNS text
 RETURN (SELECT string_agg(data ->> 'id', ' ') FROM export_person_of('people', '1') WHERE table_name = 'public.' || name);
 SELECT test.equal(exported('comments'), '1');
 
+-- Only user_id is a person's id whatever the other tables are. This column has the ids of billing_accounts.
+CREATE TABLE billing_accounts (id int PRIMARY KEY);
+CREATE TABLE invoices (id int PRIMARY KEY, account_id int);
+SELECT test.fails($$SELECT declare_rows('invoices', 'account_id', 'own')$$, '22023', 'seems to reference public.billing_accounts');
+
 -- The refusal of items.order_id offers a call for each meaning, after which the answer is accepted.
 \set said `psql -qXAt -c "SELECT community_core.declare_rows('items', 'order_id', 'shared')" 2>&1`
 BEGIN;

@@ -10,7 +10,7 @@ use crate::attachment::table::Table;
 use crate::engines::person::declarations::declare::declare;
 use crate::engines::person::map::case::ErasureScope;
 use crate::engines::person::map::column_names::{
-    is_named_after, only_acts, refers_plainly_to, suggests_a_person,
+    is_named_after, only_acts, refers_plainly_to, refers_to,
 };
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::link::{ENTRIES_STAY, Link, Withheld};
@@ -249,7 +249,7 @@ impl AnsweredTable {
         let namesake = tables.into_iter().filter_map(Table::of).find(|other| {
             let name = &other.name.relation;
             (is_named_after(&column.name, &self.table.name.relation, name)
-                || refers_plainly_to(&column.name, name) && !suggests_a_person(&column.name))
+                || refers_plainly_to(&column.name, name) && !refers_to(&column.name, "users"))
                 && defaults::key_of(other.oid).is_none()
         });
         if let Some(parent) = namesake

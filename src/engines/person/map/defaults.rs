@@ -185,8 +185,10 @@ pub fn candidates<'a>(link: &Link, all: &'a [Declared]) -> Vec<&'a Declared> {
 }
 
 /// Returns the tables of people that release 0.12.0 chose for a column without a foreign key.
-pub fn people_before_0_13_0(link: &Link, all: &[Declared], keys: &ForeignKeys) -> Vec<Oid> {
-    infer_people(link, all, &id_columns(all, keys).0, |_, _| true)
+pub fn people_before_0_13_0(link: &Link) -> Vec<Oid> {
+    let all = declared();
+    let (holders, _) = id_columns(&all, &ForeignKeys::read());
+    infer_people(link, &all, &holders, |_, _| true)
 }
 
 fn literals_of_condition(link: &Link) -> impl Iterator<Item = &str> {

@@ -154,7 +154,7 @@ impl ValueColumn {
         match self.answer {
             ColumnAnswer::No => false,
             _ if link.is_direct() && self.is_copy_for(link) => true,
-            ColumnAnswer::Personal => !is_about_somebody_else(link) && !link.has_other_party,
+            ColumnAnswer::Personal => !is_about_somebody_else(link) && !link.has_other_owner,
             ColumnAnswer::Missing => {
                 self.looks_personal && self.copied_for.is_empty() && finds_own_rows(link)
             }
