@@ -1,13 +1,14 @@
 //! Warns during an upgrade about each column of the personal data map whose rows are now exported,
 //! or erased from the audit logs, differently than in an earlier release.
 
-use super::declarations::declare::warn_of_lost_people;
 use super::map;
 use super::map::case::{ErasureScope, LinkCase};
 use super::map::defaults;
 use super::map::link::{Link, Withheld};
 use super::map::personal_columns::{ValueColumn, has_staying_rows};
+use super::questions::wording::call_for_people;
 use super::spec::Holds;
+use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::AuditedTable;
 use crate::engines::person::erasure::job;
 use crate::error::person as errors;
@@ -36,6 +37,32 @@ pub fn warn_of_dropped_guesses() {
             warn_of_fewer_personal_columns(&link);
         }
     }
+}
+
+/// Warns if release 0.12.0 chose a table of people for a declared column only by another table's
+/// foreign key of the same name. Returns whether it did.
+pub fn warn_of_lost_people(link: &Link) -> bool {
+    if link.entry.holds != Holds::Person
+        || link.action.is_some()
+        || link.is_key_of_people()
+        || link.entry.stays && !link.entry.exported
+    {
+        return false;
+    }
+
+    let mut before = defaults::people_before_0_13_0(link).into_iter();
+    let lost = before.find(|people| !link.people.contains(people));
+    let Some(people) = lost.and_then(Table::of) else {
+        return false;
+    };
+    errors::people_no_longer_guessed(
+        &link.table.name.to_string(),
+        &link.column.name,
+        &people.name.to_string(),
+        &call_for_people(link, &people),
+    )
+    .report(PgLogLevel::WARNING);
+    true
 }
 
 /// In release 0.12.0, each text that a removal overwrote was personal, and a declared personal

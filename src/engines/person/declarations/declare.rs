@@ -5,12 +5,12 @@ use super::migrations;
 use crate::attachment::table::Table;
 use crate::attachment::{module_script, secrets};
 use crate::engines::audit::log_copies::stopped;
+use crate::engines::person::compat::warn_of_lost_people;
 use crate::engines::person::map::foreign_keys::ForeignKeys;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::{defaults, former, search};
 use crate::engines::person::questions::look_alikes::is_look_alike;
 use crate::engines::person::questions::unmet_conditions;
-use crate::engines::person::questions::wording::call_for_people;
 use crate::engines::person::spec::{Entry, Holds};
 use crate::engines::person::{export, map};
 use crate::error::{self, person as errors};
@@ -71,32 +71,6 @@ pub fn declare(table: Oid, mut entry: Entry) {
         links.retain(|other| other.column == link.column);
         migrations::store_stopped_links(&links);
     }
-}
-
-/// Warns if release 0.12.0 chose a table of people for a declared column only by another table's
-/// foreign key of the same name. Returns whether it did.
-pub fn warn_of_lost_people(link: &Link) -> bool {
-    if link.entry.holds != Holds::Person
-        || link.action.is_some()
-        || link.is_key_of_people()
-        || link.entry.stays && !link.entry.exported
-    {
-        return false;
-    }
-
-    let mut before = defaults::people_before_0_13_0(link).into_iter();
-    let lost = before.find(|people| !link.people.contains(people));
-    let Some(people) = lost.and_then(Table::of) else {
-        return false;
-    };
-    errors::people_no_longer_guessed(
-        &link.table.name.to_string(),
-        &link.column.name,
-        &people.name.to_string(),
-        &call_for_people(link, &people),
-    )
-    .report(PgLogLevel::WARNING);
-    true
 }
 
 /// Refuses to export through an integer `author_id` that fits both `users` and `admins`. A text
