@@ -91,6 +91,10 @@ pub struct Entry {
     /// Set if `declare_rows` has stored the declaration.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub answer: Option<Answer>,
+    /// Set if `declare_rows` has stored this key's default with the answer for another key of the
+    /// table. Release 0.12.0 did not store this.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unanswered: bool,
 }
 
 /// The argument `answer` of `declare_rows`, which says whether the rows are a person's.

@@ -341,7 +341,10 @@ impl AnsweredTable {
                     .iter()
                     .find(|link| link.column == *column && is_followed_default(link));
                 let entry = match default.filter(|link| link.entry.exported) {
-                    None => self.not_exporting(column, default),
+                    None => Entry {
+                        unanswered: true,
+                        ..self.not_exporting(column, default)
+                    },
                     Some(link) if link.erasure_scope() == ErasureScope::All => {
                         self.exporting(column, Answer::Own)
                     }

@@ -24,6 +24,16 @@ UPDATE flags SET status = 'cancelled';
 SELECT erase_person('users', '1');
 COMMIT;
 
--- The answer personal still counts, because no answer gives the rows to somebody else.
-SELECT test.equal(logged('orders'), 'sold, bought'), test.equal(logged('offers'), 'sold, bought');
+-- The status counts only through the answered seller_id. The personal note counts through both keys.
+SELECT test.equal(logged('orders'), 'bought'), test.equal(logged('offers'), 'sold, bought');
 SELECT test.equal(logged('flags'), NULL, 'entries through the only owning key');
+
+-- An answer replaces the stored default.
+SELECT declare_rows('orders', 'buyer_id', 'no');
+INSERT INTO users VALUES (3);
+INSERT INTO orders VALUES (4, 3, 2, 'answered', NULL);
+BEGIN;
+UPDATE orders SET status = 'cancelled' WHERE buyer_id = 3;
+SELECT erase_person('users', '3');
+COMMIT;
+SELECT test.equal(logged('orders'), 'bought');
