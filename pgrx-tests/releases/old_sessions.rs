@@ -35,7 +35,7 @@ fn the_update_warns_of_sessions_that_are_older_than_the_library() {
         .expect("the new file");
     let warnings = warnings_of_update(&database).concat();
     assert!(
-        warnings.contains("other sessions are older than the library's file"),
+        warnings.contains("other sessions may still use the previous library"),
         "{warnings}"
     );
 }

@@ -27,15 +27,15 @@ errors! {
         "Pass {log_literal}, which is the table's audit log.";
     recorded_log(table: &str, table_literal: &str, log: &str) ERRCODE_WARNING,
         "table {table} is recorded in {log}, and is now an audit log itself, which refuses UPDATE and DELETE",
-        "If you meant {log}, call community_core.drop_audit_log({table_literal}).";
+        "If you meant to pass its log {log}, undo this call with community_core.drop_audit_log({table_literal}).";
     recorded_without_key(table: &str) ERRCODE_WARNING,
         "table {table} has no primary key, so audit_history and an erasure cannot find the entries of a row",
         "Add a primary key.";
     unerasable_people(table: &str, literal: &str) ERRCODE_WARNING,
-        "the recording of {table} holds people's rows and is not erasable, so its entries outlast their deletion",
+        "audited table {table} has people's rows and is not erasable, so the log keeps their values after they are deleted",
         "SELECT community_core.audit_changes({literal}, erasable => true) /* This covers new entries. To keep all entries on purpose, pass false. */";
     unerasable_without_key(table: &str, literal: &str) ERRCODE_WARNING,
-        "the recording of {table} holds people's rows and cannot be erasable, because the table has no primary key",
+        "audited table {table} has people's rows and cannot be erasable, because the table has no primary key",
         "SELECT community_core.audit_changes({literal}, erasable => false) /* This keeps all entries. Otherwise add a primary key, and pass true. */";
     dropped_type(oid: u32) ERRCODE_UNDEFINED_OBJECT,
         "another transaction has dropped the type or function with OID {oid}",
@@ -53,7 +53,7 @@ errors! {
         "the arguments \"tables\" and \"skip\" both name \"{table}\"",
         "Remove it from one of them.";
     wrong_exclusion(item: &str) ERRCODE_INVALID_PARAMETER_VALUE,
-        "argument \"exclude\" has \"{item}\", which does not begin with a table of this call",
+        "argument \"exclude\" has \"{item}\", which does not begin with a table that this call audits",
         "Write table.column, with the names as they are stored, without quotes and without a schema.";
     choice_for_partition(partition: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "partition {partition} is recorded with its table, so \"skip\" and \"exclude\" cannot name it",
@@ -101,7 +101,7 @@ errors! {
         "column {column} of {table} cannot be erasable because it {reason}",
         "List nullable columns other than the primary key and those of chain_by.";
     other_definition(table: &str, argument: &str, before: &str, given: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-        "audit log {table} has {argument} {before}, which cannot become {given}",
+        "cannot change {argument} of audit log {table} from {before} to {given}",
         "Omit {argument} to keep it, or start a new log.";
     conflict(log: &str) ERRCODE_T_R_SERIALIZATION_FAILURE,
         "could not erase from audit log {log} because another transaction has added entries to erase",
@@ -111,7 +111,7 @@ errors! {
         "Call community_core.create_audit_log({log}) again." quoting log;
     large_image(most: u32) ERRCODE_PROGRAM_LIMIT_EXCEEDED,
         "the recorded values of a row exceed the {most} bytes that jsonb can hold",
-        "Exclude its largest columns with the argument exclude of community_core.audit_changes.";
+        "Call community_core.audit_changes with its largest columns and all those already excluded in exclude.";
     altered_side_table(table: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot write to table {table}: {reason}",
         "Undo the change of this table, which the extension maintains.";
@@ -129,21 +129,21 @@ errors! {
         "Erase from this audit log as role {owner}, for example through a SECURITY DEFINER function that it owns.";
     erasure_failed(log: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "could not erase the person from audit log {log}: {reason}",
-        "Repeat the call after you have repaired the log.";
+        "Correct that cause, and repeat the call.";
     log_not_audited(log: &str, owner: &str, work: &str) ERRCODE_WARNING,
         "audit log {log} was left out of the {work}, because it belongs to role {owner}",
-        "Ask {owner} to name your role in the log's option auditor.";
+        "Ask {owner} to set the log's option auditor to your role.";
     empty_note() ERRCODE_INVALID_PARAMETER_VALUE,
         "argument \"note\" must have 1 to 10,000 bytes of text",
         "Say in a few sentences what happened.";
     note_on_replica(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-        "audit log {log} is a logical replica, which seals no notes",
-        "Drop the subscription first.";
+        "cannot add a note to audit log {log} or change its keep or hold, because it is a logical replica",
+        "Run the call on the publisher.";
     unsealed_gap(table: &str, detail: &str, reason: &str) ERRCODE_WARNING,
         "the recording of {table} has a gap ({detail}), and no note of it could be sealed: {reason}",
-        "Repair the log, then describe the gap with community_core.seal_audit_note.";
+        "Correct that cause, then describe the gap with community_core.seal_audit_note.";
     cut_without_keep(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-        "audit log {log} has no sealed keep, so its entries stay",
+        "cannot prune audit log {log}: no retention period (option \"keep\") is set",
         "Set a retention period, as in community_core.set_option({log}, 'keep', '7 years')." quoting log;
     lost_on_hold(log: &str) ERRCODE_WARNING,
         "audit log {log} lost its options with its triggers, so on_hold is now \"wait\": a legal hold defers erasures",
@@ -155,11 +155,11 @@ errors! {
         "audit log {log} keeps its entries for {keep}, and argument \"before\" is more recent",
         "Pass an earlier time, or NULL for the latest that the retention period allows.";
     cut_of_fault(log: &str, fault: &str, detail: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-        "cannot cut audit log {log}, because it has the fault \"{fault}\": {detail}",
+        "cannot prune audit log {log}, because it has the fault \"{fault}\": {detail}",
         "List the faults with community_core.verify_audit({log})." quoting log;
     cut_in_snapshot() ERRCODE_INVALID_TRANSACTION_STATE,
-        "an audit log can only be cut under READ COMMITTED",
-        "Set default_transaction_isolation to 'read committed' for this call.";
+        "an audit log can only be pruned under READ COMMITTED",
+        "Set default_transaction_isolation to 'read committed', and call it in a new transaction.";
     partition_without_past(partition: &str, table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "partition {partition} has no history of its own, because its changes are logged with those of table {table}",
         "Pass {table} instead of the partition.";
@@ -177,7 +177,7 @@ errors! {
         "Ask for a time after the last gap or pruning, as a role that may read all rows of {table} and of its log.";
     dropped_past(table: &str, column: &str) ERRCODE_WARNING,
         "column \"{column}\" of {table} is left out, because it was dropped or excluded later",
-        "community_core.audit_row_at returns the values that entries hold.";
+        "Read its logged values with community_core.audit_row_at.";
     unlogged_past(table: &str, column: &str) ERRCODE_WARNING,
         "column \"{column}\" of {table} is left out, because no entry has its value at that time, and the current row cannot supply it",
         "Ask as a role that may read all rows of {table} and of its log. After a TRUNCATE or a gap, the value is lost.";
@@ -189,10 +189,10 @@ errors! {
         "Run the call as the owner, or as a role with BYPASSRLS.";
     unreadable_table(table: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "permission denied for table {table}",
-        "Grant SELECT on {table}.";
+        "Run the call as a role with SELECT on {table}.";
     recorded_secret(table: &str, column: &str) ERRCODE_WARNING,
         "column \"{column}\" of {table} looks like a secret, and its values reach the audit log for good",
-        "To keep it out, call community_core.audit_changes again with the column in exclude.";
+        "To keep it out, call community_core.audit_changes with it and all columns already excluded in exclude.";
     recorded_secret_key(table: &str, column: &str) ERRCODE_WARNING,
         "column \"{column}\" of {table} looks like a secret, and its values reach the audit log for good",
         "A column of the primary key cannot be left out. To keep it out of the log, call community_core.stop_audit_changes({table})." quoting table;
@@ -239,17 +239,17 @@ errors! {
         "cannot replace the primary key of {table}, because audit log {log} does not record when each entry was written",
         "ALTER TABLE {log} ADD happened_at timestamptz DEFAULT clock_timestamp()";
     missing_key(table: &str, columns: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-        "cannot record a change of {table}, which has lost its primary key ({columns}) and a column of it",
+        "cannot record a change of {table}: its primary key ({columns}) and one of these columns were dropped",
         "Add a primary key.";
     null_key(table: &str, column: &str) ERRCODE_NOT_NULL_VIOLATION,
-        "cannot record a row of \"{table}\" with NULL in \"{column}\", which names its rows until it has a primary key again",
+        "cannot record a row of \"{table}\" with NULL in \"{column}\", which identifies its rows until it has a primary key again",
         "Give the column a value.";
     exclusion_ended(table: &str, column: &str) ERRCODE_WARNING,
         "column \"{column}\" of {table} is no longer excluded: its values now reach the audit log",
-        "To keep it out, call community_core.audit_changes again with the column in exclude.";
+        "To keep it out, call community_core.audit_changes with it and all columns already excluded in exclude.";
     late_exclusion(table: &str, columns: &str) ERRCODE_WARNING,
         "older entries of {table} keep any recorded values of {columns}",
-        "If these are secrets, follow \"A secret is in the log\" in the runbook.";
+        "If these are secrets, follow \"A secret is in the log\" in docs/runbook.md.";
     excluded_column_gone(table: &str, column: &str) ERRCODE_WARNING,
         "an earlier recording of {table} excluded column \"{column}\", which does not exist",
         "If the column was renamed, repeat the call with its new name in exclude.";
@@ -264,10 +264,10 @@ errors! {
         "Call community_core.audit_changes again with the current names in exclude.";
     records_not_erasable(log: &str, reason: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "records cannot be erased from audit log {log} because {reason}",
-        "Use a table with a primary key, and a log with record_id whose old and new rows are listed in erasable.";
+        "Give the table a primary key, and use a log that has a column record_id and lists old_data and new_data in erasable.";
     undated(log: &str, column: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "an entry of audit log {log} has no time, and two columns of its table have had the name \"{column}\"",
-        "Read the entry in the log, and write the former values yourself.";
+        "Read the entry in the log, and restore its values with an UPDATE.";
     /// Raised if an UPDATE moves an audited row to another partition, where a BEFORE INSERT trigger
     /// discards it. The audit entries would pair old and new versions of different rows, and
     /// undoing them would destroy a row.
@@ -278,7 +278,7 @@ errors! {
         "audit log {log} does not record {what}",
         "Audit the table in a log with the column {column}.";
     no_key(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
-        "table {table} has no primary key that names its rows",
+        "table {table} has no primary key that identifies its rows",
         "Add a primary key.";
     wrong_key(table: &str, key: &str, columns: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "\"{key}\" is not a key of table {table}",

@@ -14,8 +14,8 @@ errors! {
         "benchmark {name} publishes inaccurate averages, because more than a tenth of a group's sum lies beyond the edges of its brackets",
         "Set the option brackets to the same edges, with further ones that reach far beyond the values. They reveal an outlier's bracket, so add them to the consent text.";
     shifted(name: &str) ERRCODE_WARNING,
-        "the new value of benchmark {name} puts people into other brackets, so a reader of both versions can learn narrower brackets",
-        "If anybody has read the benchmark, keep the former value until people have consented to the new one.";
+        "the new definition of benchmark {name} puts people into other brackets, so a reader of both versions can learn narrower brackets",
+        "If anybody has read the benchmark, keep the former definition until people have consented to the new one.";
     switched_on(name: &str) ERRCODE_SUCCESSFUL_COMPLETION,
         "benchmark {name} now publishes brackets, and excludes the people whom it has published in blocks for a 30-day cooldown",
         "To see when each group returns, run SELECT * FROM community_core.benchmark_coverage({name})." quoting name;

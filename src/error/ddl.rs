@@ -12,7 +12,7 @@ errors! {
         "this migration breaks the {engine}: {problem}",
         "{cost} If you accept that, run this before the migration: {detach_call}";
     chained_renames(title: &str, holder: &str) ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST,
-        "this migration breaks the {title}: it would switch to {holder}, which had another role in this kind of feature before it got that name",
+        "this migration breaks the {title}: it would switch to {holder}, which such a feature used under another name before the renames",
         "Run each rename in a transaction of its own.";
     suspended(engine: &str, problem: &str, detach_call: &str) ERRCODE_WARNING,
         "the {engine} has stopped: {problem}",
@@ -22,7 +22,7 @@ errors! {
         "Detach the partition without CONCURRENTLY.";
     outdated_view(title: &str, view: &str, column: &str) ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST,
         "this migration breaks the {title}: view {view} still reads the former {column}",
-        "Run CREATE OR REPLACE VIEW {view} with its definition again, at the end of the same transaction.";
+        "Run CREATE OR REPLACE VIEW {view} again at the end of the same transaction, with its definition and its options, such as security_invoker.";
     tables_too_busy(table: &str) ERRCODE_LOCK_NOT_AVAILABLE,
         "could not lock table {table} together with the other tables, because concurrent transactions keep using them in different orders",
         "Try again at a quieter time, or set a long lock_timeout, such as '2min', to keep trying for that long. \

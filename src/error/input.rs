@@ -11,17 +11,17 @@ errors! {
         "rule \"{rule}\" does not fit the type of column \"{column}\"",
         "Choose json for jsonb, list for an array, finite for a number or a time, and another rule for text.";
     not_texts(argument: &str) ERRCODE_INVALID_PARAMETER_VALUE,
-        "argument \"{argument}\" is not an object of texts",
+        "argument \"{argument}\" must be a JSON object of strings",
         "Pass an object such as {{\"title\": \"text 300\"}}.";
     invalid_sentence(constraint: &str, table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
-        "the sentence for constraint \"{constraint}\" does not begin with a column of {table}",
+        "the error message for constraint \"{constraint}\" does not begin with a column of {table}",
         "Write it like \"end_at must be after start_at\".";
     misplaced_trigger() ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED,
         "value rules need a row trigger on INSERT or UPDATE",
         "Drop the trigger and call create_value_rules.";
     no_quota_usage(table: &str) ERRCODE_UNDEFINED_TABLE,
         "the schema of {table} has no table quota_usage of the same owner",
-        "Put the table into the schema of a module.";
+        "To use a quota, move the table into a module's schema. Otherwise omit the argument quota.";
     quota_exceeded(quota: &str, limit: i32, time: &str) ERRCODE_RAISE_EXCEPTION,
         "the quota of {limit} {quota} a day is used up; try again at {time}",
         "Wait until then, or ask the operator to raise community_core.quota_{quota}.";

@@ -124,7 +124,7 @@ errors! {
         "Pass a flatter document.";
     misplaced_trigger(table: &str) ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED,
         "table {table} has a community_core trigger without its transition table",
-        "Drop the trigger and call the function that creates it.";
+        "Drop the trigger, and repeat the call that configured its feature.";
     merge_moves_row(table: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "this MERGE moves a row to another partition of {table}, which rollups and recordings cannot follow",
         "Move the row with UPDATE.";
@@ -136,10 +136,10 @@ errors! {
         "Write the rows and alter the table in separate transactions.";
     written_too_late(table: &str) ERRCODE_INVALID_TRANSACTION_TERMINATION,
         "table {table} was written after the deferred triggers, so its changes cannot be applied",
-        "Write the table before the commit begins.";
+        "Move that write out of the code that runs during COMMIT.";
     invalid_trigger(trigger: &str, table: &str, reason: &str) ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED,
         "trigger {trigger} on {table} has invalid arguments: {reason}",
-        "Drop the trigger and call the function that creates it.";
+        "Drop the trigger, and repeat the call that configured its feature.";
     set_not_accepted() ERRCODE_FEATURE_NOT_SUPPORTED,
         "a set-returning function was called in a context that cannot accept a set",
         "Call the function in a FROM clause.";

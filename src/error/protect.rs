@@ -5,7 +5,7 @@ errors! {
         "column \"{column}\" is protected in two ways",
         "List each column once.";
     invalid_functions(value: &str) ERRCODE_INVALID_PARAMETER_VALUE,
-        "functions is {value}, not an object of texts",
+        "argument \"functions\" must be a JSON object of strings, not {value}",
         "Pass an object from columns to functions, such as {{\"status\": \"publish_post(id)\"}}.";
     immutable(column: &str, table: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "column \"{column}\" of {table} cannot be changed",
@@ -23,6 +23,6 @@ errors! {
         "{object}: {problem}",
         "{fixes}";
     starts_at_default(column: &str, table: &str) ERRCODE_CHECK_VIOLATION,
-        "a new row of {table} starts with the default of column \"{column}\"",
+        "a new row of {table} must have the default value in column \"{column}\"",
         "Insert the row without {column}, then change it.";
 }

@@ -80,7 +80,7 @@ mod tests {
         let refused = refusal(PERSON, sent);
         assert_eq!(
             refused,
-            "23514: a new row of public.post starts with the default of column \"progress\""
+            "23514: a new row of public.post must have the default value in column \"progress\""
         );
         assert_eq!(refusal(As::Service, sent), "");
         assert_eq!(refusal(PERSON, "UPDATE post SET progress = 60"), "");

@@ -7,6 +7,6 @@ SELECT community_core.audit_tables('{notes}');
 UPDATE notes SET body = 'right' WHERE id = 2;
 UPDATE notes SET body = 'wrong' WHERE id = 1;
 \set said `psql -qXAt -c BEGIN -c "SELECT community_core.undo_transaction('notes', '1')" -c ROLLBACK 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING.*"entry".*not about row 1', :'said');
+SELECT test.holds(:'said' ~ 'WARNING.*"entry".*not about the row of .* with key 1', :'said');
 \set said `psql -qXAt -c "SELECT community_core.undo_transaction('notes', '2')" 2>&1`
 SELECT test.equal(:'said', '(public.notes,1,UPDATE)');

@@ -17,5 +17,5 @@ SELECT test.fails('SELECT ' || call, '55000', 'switched on') FROM unnest(ARRAY[
     $$undo_transaction('articles', '2')$$, $$restore_row('articles', '11', '1')$$, $$restore_row('articles', '12', '3')$$]) call;
 SELECT test.fails($$SELECT stop_audit_changes('articles'); SELECT audit_changes('articles'); $$ || :'restore', '55000', 'stopped');
 \set said `psql -XAtqc :'restore' 2>&1`
-SELECT test.holds(:'said' ~ '^WARNING.*returns as it was deleted', :'said');
+SELECT test.holds(:'said' ~ '^WARNING.*is restored with its values at the deletion', :'said');
 SELECT test.equal(string_agg(title, ' ' ORDER BY id), 'Port Imported') FROM articles;

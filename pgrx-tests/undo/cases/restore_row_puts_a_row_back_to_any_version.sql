@@ -62,7 +62,7 @@ SET ROLE authenticated;
 SELECT test.fails(:'restore', '42501', 'hides entries');
 RESET ROLE;
 ALTER TABLE pages ALTER price TYPE numeric(8, 2) USING price * 100;
-SELECT test.fails(:'restore', '55000', 'before a gap');
+SELECT test.fails(:'restore', '55000', 'may have converted column "price"');
 
 CREATE TABLE seats (hall text, place int, guest text, PRIMARY KEY (hall, place));
 SELECT audit_changes('seats');

@@ -6,7 +6,7 @@ SELECT create_audit_log('log', '{topic}', '{person}');
 INSERT INTO log SELECT n, CASE n % 2 WHEN 0 THEN 'a' ELSE 'b' END, test.id(n) FROM generate_series(1, 6) n;
 ALTER TABLE log ADD token uuid DEFAULT gen_random_uuid();
 CREATE TABLE kept AS SELECT 'no keep' AS name, audit_checkpoint('log') AS checkpoint;
-SELECT test.fails($$SELECT cut_audit_batch('log')$$, '55000', 'no sealed keep');
+SELECT test.fails($$SELECT cut_audit_batch('log')$$, '55000', 'no retention period');
 SELECT test.fails($$SELECT set_option('log', 'keep', '-1 day')$$, '22023');
 SELECT set_option('log', 'keep', '7 years');
 INSERT INTO kept SELECT 'long keep', audit_checkpoint('log');

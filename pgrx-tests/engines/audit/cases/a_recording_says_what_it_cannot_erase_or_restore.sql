@@ -12,9 +12,9 @@ SELECT test.equal(min(tables), 'public.posts ok, public.visits ok') FROM named W
 
 -- The later of the two calls warns.
 \set said `psql -XAtqc "SELECT declare_people('accounts')" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING: +the recording of public.accounts .* not erasable' AND :'said' !~ 'recording of public.prices', :'said');
+SELECT test.holds(:'said' ~ 'WARNING: +audited table public.accounts .* not erasable' AND :'said' !~ 'table public.prices', :'said');
 \set said `psql -XAtqc "SELECT audit_changes('posts')" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING: +the recording of public.posts .* not erasable' AND :'said' !~ 'accounts', :'said');
+SELECT test.holds(:'said' ~ 'WARNING: +audited table public.posts .* not erasable' AND :'said' !~ 'accounts', :'said');
 \set said `psql -XAtqc "SELECT audit_changes('visits')" 2>&1`
 SELECT test.holds(:'said' ~ 'WARNING: +table public.visits has no primary key', :'said');
 SELECT test.equal(min(tables), 'public.accounts warn, public.posts warn, public.visits warn') FROM named WHERE check_name = 'audit_erasable';

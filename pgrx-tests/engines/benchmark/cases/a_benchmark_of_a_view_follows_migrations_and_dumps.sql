@@ -24,7 +24,7 @@ RETURN test.fails(format($$SELECT test.dblink_exec('other', %L)$$, 'SET ROLE sho
 CALL withdraws(:'replace' || 'AND profile_id <> 7', :'replace');
 \set with_bans 'AND NOT EXISTS (SELECT FROM bans WHERE user_id = profile_id)'
 SELECT pg_get_viewdef('per_person') AS query \gset
-SELECT is_refused(:'replace' || :'with_bans', '2BP01', 'needs other triggers on public.bans.*Repeat'),
+SELECT is_refused(:'replace' || :'with_bans', '2BP01', 'on public.bans do not match its view.*Repeat'),
        is_refused(:'replace' || 'LIMIT 40', '22023', 'public.consents'),
        is_refused('CREATE OR REPLACE VIEW per_person AS ' || replace(:'query', 'GROUP BY', 'GROUP BY o.id,'), '22023', 'several rows'),
        is_refused('ALTER TABLE users DROP CONSTRAINT users_team_id_fkey', '2BP01', 'change in public.teams');
@@ -81,7 +81,7 @@ DROP TRIGGER benchmark_figures_insert ON bans;
 DROP TRIGGER benchmark_figures_update ON bans;
 DROP TRIGGER benchmark_figures_delete ON bans;
 DROP TRIGGER benchmark_figures_truncate ON bans;
-SELECT test.holds(bool_or(level = 'error' AND detail ~ 'needs other triggers on public.bans')) FROM warnings;
+SELECT test.holds(bool_or(level = 'error' AND detail ~ 'on public.bans do not match its view')) FROM warnings;
 SELECT test.equal(publish(), '{"included": 40}');
 SELECT test.equal(count(*), 0, 'warnings after the repeated call') FROM warnings;
 

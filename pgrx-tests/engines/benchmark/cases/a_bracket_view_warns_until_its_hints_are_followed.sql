@@ -17,7 +17,7 @@ SELECT test.equal(:'said', '', 'each edge is 1.5 times the previous one');
 ALTER TABLE users ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
 \set said `:run "SELECT brackets()"`
 SELECT test.holds(:'said' ~ 'forces row-level security', :'said');
-SELECT substring(:'said', 'HINT: (.*)') \gexec
+SELECT substring(:'said', 'HINT: +Only if .*, run: (.*)') \gexec
 \set said `:run "SELECT brackets()"`
 SELECT test.equal(:'said', '', 'the hint ends the warning');
 

@@ -6,7 +6,7 @@ CREATE VIEW warning AS SELECT value, hint FROM community_core.status() WHERE (ch
 INSERT INTO answers SELECT n, 'q' || q, NULL, NULL, CASE q WHEN 1 THEN 10 * n ELSE 45 END FROM generate_series(1, 7) AS n, generate_series(1, 2) AS q;
 CALL refresh();
 SELECT test.equal(array_agg((question, contributors, average)::text), '{"(q1,7,40)"}', 'the value does not choose the group') FROM figures WHERE question IS NOT NULL;
-SELECT test.holds((SELECT value = 7 AND hint ~ 'series.*choose one group' FROM warning));
+SELECT test.holds((SELECT value = 7 AND hint ~ 'series.*one row for each person' FROM warning));
 
 UPDATE answers SET stars = 99 WHERE (person, question) = (1, 'q2');
 DELETE FROM answers WHERE person IN (2, 3) AND question = 'q2';

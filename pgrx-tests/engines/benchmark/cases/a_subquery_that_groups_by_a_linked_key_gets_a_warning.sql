@@ -5,7 +5,7 @@
 \set start 'SELECT u.id, avg(t.total) AS amount, shares AS agrees, 1 AS place FROM users u JOIN orders o ON o.user_id = u.id '
 \set grouped :start 'JOIN (SELECT order_id, sum(amount) AS total FROM items GROUP BY 1) t ON t.order_id = o.id GROUP BY u.id'
 \set said `:run "SELECT define(':grouped'), publish(dry_run => true)"`
-SELECT test.holds(:'said' ~ 'WARNING: +each write under benchmark public.figures reads all of public.items.*LATERAL', :'said');
+SELECT test.holds(:'said' ~ 'WARNING: +each write that affects benchmark public.figures reads all of public.items.*LATERAL', :'said');
 
 \set lateral :start 'CROSS JOIN LATERAL (SELECT sum(amount) AS total FROM items WHERE order_id = o.id) t GROUP BY u.id'
 \set said `:run "SELECT define(':lateral'), publish()"`

@@ -38,4 +38,4 @@ CALL refresh();
 SET request.jwt.claims = '{"sub": "auth0|\"é\", 5"}';
 SELECT test.equal(shown(), '5 at 30'), test.equal(min(position), 'upper half') FROM community_core.benchmark_position('figures');
 SELECT test.fails('DROP VIEW figures_source; ALTER TABLE scores ALTER id TYPE integer USING right(id, 1)::integer;
-                   ALTER TABLE consents ALTER user_id TYPE integer USING right(user_id, 1)::integer; CALL define()', '42804', 'cannot become bigint');
+                   ALTER TABLE consents ALTER user_id TYPE integer USING right(user_id, 1)::integer; CALL define()', '42804', 'cannot convert the ids .* to type bigint');

@@ -26,7 +26,7 @@ ROLLBACK;
 
 \set swap 'ALTER TABLE users RENAME shares TO shares_old; ALTER TABLE users RENAME shares_new TO shares;'
 SELECT test.is_refused(:'swap', 'view public.answers still reads the former column "shares"');
-SELECT test.is_refused(:'swap' || :'create', 'CREATE OR REPLACE VIEW public.answers');
+SELECT test.is_refused(:'swap' || :'create', 'CREATE OR REPLACE VIEW public.answers.*security_invoker');
 SELECT test.commits(:'swap' || :'answers');
 SELECT test.equal(count(*), 1) FROM pay;
 UPDATE users SET shares = false WHERE id = 1;

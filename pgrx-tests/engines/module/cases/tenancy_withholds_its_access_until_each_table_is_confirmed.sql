@@ -42,7 +42,7 @@ UPDATE organizations SET name = 'Kiln and Wheel';
 SELECT test.equal((SELECT o.name FROM organizations o, profiles), 'Kiln and Wheel', 'the application keeps its own access');
 SELECT test.be('none');
 SELECT test.fails($$SELECT community_core.set_option('revenue', 'module_access', 'trusted')$$, '22023', 'its module created the table');
-SELECT test.fails($$SELECT community_core.set_option('profiles', 'module_access', 'yes')$$, '22023', 'accepts on or off .*trusted');
+SELECT test.fails($$SELECT community_core.set_option('profiles', 'module_access', 'yes')$$, '22023', 'accepts on, off or trusted');
 
 -- A removal leaves expires_at with its new values, so the second installation must still ask.
 SELECT community_core.remove_module('My app');

@@ -33,7 +33,7 @@ SELECT test.equal(settle_leftovers('photos', 'erase_departed'), 0);
 ROLLBACK;
 
 SELECT test.fails($$SELECT settle_leftovers('photos', 'erase')$$, '22023', 'erase_departed'),
-       test.fails($$SELECT settle_leftovers('"photos', 'erase_departed')$$, '22023', 'names no table'),
+       test.fails($$SELECT settle_leftovers('"photos', 'erase_departed')$$, '22023', 'is not a table with personal data'),
        test.fails($$SELECT settle_leftovers(NULL, 'erase_departed')$$, '22004');
 BEGIN;
 GRANT USAGE ON SCHEMA community_core TO pg_monitor;

@@ -14,7 +14,7 @@ SELECT test.equal(:'said', ''), test.equal(test.listed(), 'remarks:member_id not
 SELECT test.equal(:'said', '');
 
 \set said `psql -qXAt -c "SELECT community_core.declare_rows('notes', 'owner_id', 'no')" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING: +the answer no erases no log entries', :'said');
+SELECT test.holds(:'said' ~ 'WARNING: +with the answer "no", .* erases no log entries', :'said');
 INSERT INTO members VALUES (1);
 INSERT INTO notes VALUES (1, 1, 'Member', NULL, 'hers'), (2, 1, 'Team', NULL, 'theirs');
 DELETE FROM notes;

@@ -31,7 +31,7 @@ ALTER TABLE post DROP CONSTRAINT post_last_id_key, DROP CONSTRAINT last_reply, A
 SELECT test.equal(:'told'::text, '|', 'each warning can be ended');
 
 \set told `psql -XqAt -c "SELECT community_core.create_rollup('post', 'pins', 'count(*)', 'person', '{pinned_id}')" 2>&1`
-SELECT test.holds(:'told' ~ 'circle of tables.*public.person -> public.post -> public.person', :'told');
+SELECT test.holds(:'told' ~ 'cycle of tables.*public.person -> public.post -> public.person', :'told');
 
 -- The delete of a retention policy also fires the triggers behind its cascades.
 CREATE TABLE visit (id int PRIMARY KEY, at timestamptz);

@@ -50,6 +50,6 @@ SELECT set_member_role(test.id(2), 'superadmin');
 SELECT test.be(1);
 SELECT remove_member(test.id(2));
 SELECT test.be(3);
-SELECT test.fails($$INSERT INTO profiles (role) VALUES ('superadmin')$$, '23514', 'default of column');
+SELECT test.fails($$INSERT INTO profiles (role) VALUES ('superadmin')$$, '23514', 'default value in column');
 SELECT test.be('none');
 SELECT test.equal(count(*), 0, 'no superadmin remains') FROM profiles WHERE role = 'superadmin';
