@@ -14,7 +14,7 @@
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, columns, scan, triggers};
 use crate::pg::role_switch::RoleSwitch;
-use crate::pg::transaction::rollback::{self, Forget};
+use crate::pg::transaction::rollback;
 use crate::pg::{rollup_write, writer};
 use pgrx::PgSqlErrorCode::{ERRCODE_INTERNAL_ERROR, ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE};
 use pgrx::pg_sys::CommandTag::{CMDTAG_INSERT, CMDTAG_MERGE};
@@ -42,7 +42,7 @@ backend_state! {
     static USES: &'static TriggerCache<SequenceUse> = TriggerCache::leak();
     /// The running transaction keeps the value.
     static IS_KEEPING: Cell<bool> = {
-        rollback::subscribe(&Forget(|first| IS_KEEPING.set(first != 0 && IS_KEEPING.get())));
+        rollback::subscribe(|first| IS_KEEPING.set(first != 0 && IS_KEEPING.get()));
         Cell::new(false)
     };
 }

@@ -22,7 +22,7 @@ use crate::pg::rows::column_default::{ColumnDefault, DefaultEvaluator, OwnMemory
 use crate::pg::rows::partition_move;
 use crate::pg::rows::row::{StoredColumn, TriggerTuple, is_same};
 use crate::pg::rows::upsert::WriteKind;
-use crate::pg::transaction::rollback::{self, Forget};
+use crate::pg::transaction::rollback;
 use crate::pg::writer;
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, PgRelation};
@@ -77,7 +77,7 @@ backend_state! {
     /// new row may have, and whose AFTER INSERT trigger has not fired yet. That trigger cannot tell
     /// which rows these are, so it accepts as many such rows as there are here.
     static MOVED_IN: RefCell<FxHashMap<pg_sys::Oid, Vec<pg_sys::SubTransactionId>>> = {
-        rollback::subscribe(&Forget(forget_moves));
+        rollback::subscribe(forget_moves);
         RefCell::default()
     };
 }

@@ -9,7 +9,7 @@
 use crate::pg::catalog;
 use crate::pg::transaction::advisory_lock::{self, LockTarget};
 use crate::pg::transaction::deferred;
-use crate::pg::transaction::rollback::{self, Forget};
+use crate::pg::transaction::rollback;
 use pgrx::pg_sys::{self, Datum, Oid, SubTransactionId};
 use rustc_hash::FxHashMap;
 use std::cell::RefCell;
@@ -22,7 +22,7 @@ backend_state! {
     /// Caches recently locked keys, so that they are not inserted again. Each repeated insertion
     /// would have to visit the index entries of all earlier ones.
     static LOCKED: RefCell<FxHashMap<(Oid, i64), SubTransactionId>> = {
-        rollback::subscribe(&Forget(forget));
+        rollback::subscribe(forget);
         RefCell::default()
     };
 }

@@ -5,10 +5,9 @@
 //! table. Their AFTER triggers then fire in another order than the rows were written in.
 
 use crate::pg::catalog::triggers::own_function;
-use crate::pg::transaction::rollback::{self, Forget};
+use crate::pg::transaction::savepoint_list::SavepointList;
 use pgrx::PgTrigger;
-use pgrx::pg_sys::{self, CommandId, Oid, SubTransactionId};
-use std::cell::RefCell;
+use pgrx::pg_sys::{self, CommandId, Oid};
 
 struct Open {
     engine: &'static str,
@@ -17,31 +16,19 @@ struct Open {
     /// The trigger's own table and operation. `None` marks no statement, but a feature that is
     /// applying the table's changes in [`during`].
     statement: Option<(Oid, u32)>,
-    by: SubTransactionId,
     /// The command id of the query that contains the statement.
     command: CommandId,
 }
 
-backend_state! {
-    static OPEN: RefCell<Vec<Open>> = {
-        rollback::subscribe(&Forget(forget));
-        RefCell::default()
-    };
-}
-
-fn forget(first: SubTransactionId) {
-    OPEN.with_borrow_mut(|open| open.retain(|one| one.by < first));
-}
+static OPEN: SavepointList<Open> = SavepointList::empty();
 
 fn push(engine: &'static str, table: Oid, statement: Option<(Oid, u32)>) {
-    let open = Open {
+    OPEN.push(Open {
         engine,
         table,
         statement,
-        by: rollback::subtransaction(),
         command: statement.map_or(0, |_| command()),
-    };
-    OPEN.with_borrow_mut(|all| all.push(open));
+    });
 }
 
 /// Returns the command id of the query whose trigger is running. Queries that the trigger starts
@@ -58,13 +45,7 @@ pub fn command() -> CommandId {
 }
 
 fn remove(engine: &str, table: Oid, statement: Option<(Oid, u32)>) {
-    OPEN.with_borrow_mut(|all| {
-        let is_it =
-            |one: &Open| (one.table, one.statement, one.engine) == (table, statement, engine);
-        if let Some(place) = all.iter().rposition(is_it) {
-            all.remove(place);
-        }
-    });
+    OPEN.remove_last(|one| (one.table, one.statement, one.engine) == (table, statement, engine));
 }
 
 fn statement_of(trigger: &PgTrigger) -> (Oid, u32) {
@@ -166,9 +147,7 @@ pub fn is_open(engine: &str, table: Oid) -> bool {
 /// Checks whether the query of the running trigger has another open statement on any table, as in a
 /// cascade or a WITH.
 pub fn query_goes_on(engine: &str) -> bool {
-    let is_own =
-        |one: &Open| one.statement.is_some() && one.engine == engine && one.command >= command();
-    OPEN.with_borrow(|all| all.iter().any(is_own))
+    OPEN.any(|one| one.statement.is_some() && one.engine == engine && one.command >= command())
 }
 
 /// Checks whether the feature is applying the table's changes while no statement is writing it.
@@ -186,8 +165,5 @@ pub fn may_remove_rows(engine: &str, table: Oid) -> bool {
 }
 
 fn any(engine: &str, table: Oid, counts: impl Fn(&Open) -> bool) -> bool {
-    OPEN.with_borrow(|all| {
-        all.iter()
-            .any(|one| one.table == table && one.engine == engine && counts(one))
-    })
+    OPEN.any(|one| one.table == table && one.engine == engine && counts(one))
 }

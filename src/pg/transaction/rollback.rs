@@ -5,9 +5,7 @@ use pgrx::pg_guard;
 use pgrx::pg_sys::{self, SubTransactionId, SubXactEvent, XactEvent};
 use std::ffi::c_void;
 
-/// Drops the state of the given subtransaction and of all later ones. It must not call PostgreSQL,
-/// nor allocate memory.
-pub struct Forget(pub fn(SubTransactionId));
+type Forget = Box<dyn Fn(SubTransactionId)>;
 
 /// Returns the number of the running subtransaction. Later ones have greater numbers, and it takes
 /// no transaction id.
@@ -17,11 +15,12 @@ pub fn subtransaction() -> SubTransactionId {
 }
 
 /// Calls `forget` at each rollback of a subtransaction from now on, and with 0 at each end of a
-/// transaction.
-pub fn subscribe(forget: &'static Forget) {
-    let argument = std::ptr::from_ref(forget).cast_mut().cast();
-    // SAFETY: the callbacks and their argument live as long as the library, which is never
-    // unloaded.
+/// transaction. It drops the state of the given subtransaction and of all later ones, and must not
+/// call PostgreSQL, nor allocate memory.
+pub fn subscribe(forget: impl Fn(SubTransactionId) + 'static) {
+    let argument = Box::<Forget>::into_raw(Box::new(Box::new(forget))).cast();
+    // SAFETY: the callbacks live as long as the library, which is never unloaded, and their argument
+    // is never freed.
     unsafe {
         pg_sys::RegisterXactCallback(Some(transaction_event), argument);
         pg_sys::RegisterSubXactCallback(Some(subtransaction_event), argument);
@@ -36,7 +35,7 @@ unsafe extern "C-unwind" fn transaction_event(event: XactEvent::Type, forget: *m
     ) && !allocator::is_exiting()
     {
         // SAFETY: `subscribe` registered this argument.
-        unsafe { ((*forget.cast::<Forget>()).0)(0) };
+        unsafe { (*forget.cast::<Forget>())(0) };
     }
 }
 
@@ -49,6 +48,6 @@ unsafe extern "C-unwind" fn subtransaction_event(
 ) {
     if event == SubXactEvent::SUBXACT_EVENT_ABORT_SUB && !allocator::is_exiting() {
         // SAFETY: `subscribe` registered this argument.
-        unsafe { ((*forget.cast::<Forget>()).0)(own) };
+        unsafe { (*forget.cast::<Forget>())(own) };
     }
 }

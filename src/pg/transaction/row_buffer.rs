@@ -11,7 +11,7 @@ use crate::pg::rows::row_set::{Copier, RowChanges, RowSet};
 use crate::pg::rows::spool::{self, Extent, Spool};
 use crate::pg::transaction;
 use crate::pg::transaction::deferred::{self, Stage};
-use crate::pg::transaction::rollback::{self, Forget};
+use crate::pg::transaction::rollback;
 use pgrx::PgTrigger;
 use pgrx::pg_sys::{Oid, SubTransactionId};
 use std::cell::RefCell;
@@ -76,7 +76,7 @@ const MOST_ROUNDS: usize = 10_000;
 
 backend_state! {
     static BUFFERS: RefCell<Buffers> = {
-        rollback::subscribe(&Forget(forget));
+        rollback::subscribe(forget);
         RefCell::default()
     };
 }

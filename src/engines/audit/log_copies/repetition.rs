@@ -19,29 +19,26 @@ use crate::engines::audit::log::{Log, personal};
 use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::spec::{Recording, key_columns};
 use crate::pg::catalog::{self, lookup};
-use crate::pg::limited::MemoryGrowth;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction;
 use crate::pg::transaction::deferred::{self, Stage};
-use pgrx::pg_sys::{Oid, TransactionId};
-use std::cell::RefCell;
+use crate::pg::transaction::savepoint_list::SavepointList;
+use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 const BYTES_PER_CALL: usize = 512;
 
-backend_state! {
-    static ERASED_ROWS: RefCell<ErasureCalls> = RefCell::default();
-}
+static ERASED_ROWS: ErasureCalls = ErasureCalls::empty();
 
 /// Makes the commit erase, as the current user, the entries that the transaction writes from now on
 /// about the rows with these primary keys.
 pub fn erase_rows_at_commit(table: Oid, keys: impl IntoIterator<Item = String>) {
     let target = ErasureTarget::of(table);
     for key in keys {
-        ERASED_ROWS.with_borrow_mut(|calls| calls.add(target.clone(), key));
+        ERASED_ROWS.add(target.clone(), key);
     }
     deferred::at_commit(Stage::RepeatedRecords, || {
-        ERASED_ROWS.take().repeat(erase_later_entries)
+        ERASED_ROWS.repeat(erase_later_entries)
     });
 }
 
@@ -124,47 +121,40 @@ fn key_numbers(table: Oid) -> Vec<i16> {
 }
 
 struct ErasureCall {
-    subtransaction: TransactionId,
     target: ErasureTarget,
     key: String,
     position: usize,
 }
 
 /// The calls of one SQL function in one transaction, oldest first.
-#[derive(Default)]
-pub struct ErasureCalls {
-    transaction: Option<TransactionId>,
-    calls: Vec<ErasureCall>,
-    size: MemoryGrowth,
-}
+pub struct ErasureCalls(SavepointList<ErasureCall>);
 
 impl ErasureCalls {
-    pub fn add(&mut self, target: ErasureTarget, key: String) {
-        let subtransaction = transaction::current_subtransaction();
-        // Discard the calls that an aborted transaction has left behind.
-        if self.transaction != transaction::id() {
-            *self = ErasureCalls::default();
-            self.transaction = transaction::id();
-        }
+    pub const fn empty() -> ErasureCalls {
+        ErasureCalls(SavepointList::empty())
+    }
 
-        self.size.add(BYTES_PER_CALL + key.len());
-        self.calls.push(ErasureCall {
-            subtransaction,
+    pub fn add(&'static self, target: ErasureTarget, key: String) {
+        // On a standby, this raises 25006 even if the call has found nothing to erase.
+        transaction::current_subtransaction();
+
+        let bytes = BYTES_PER_CALL + key.len();
+        let call = ErasureCall {
             target,
             key,
             position: unsealed::end_of_entries(),
-        });
+        };
+        self.0.push_sized(call, bytes);
     }
 
-    /// Runs `erase` once for each table and calling role, as that role. Omits the calls that were
-    /// rolled back, and those after which the transaction has written no entry.
-    pub fn repeat(self, erase: impl Fn(&ErasedRows)) {
+    /// Runs `erase` once for each table and calling role, as that role. Empties the list. Omits the
+    /// calls after which the transaction has written no entry.
+    pub fn repeat(&self, erase: impl Fn(&ErasedRows)) {
         let mut groups = Vec::<ErasedRows>::new();
         let mut seen = HashSet::new();
         // Only the last call for a key counts, because it has erased all entries before it.
-        for call in self.calls.into_iter().rev() {
-            if transaction::is_rolled_back(call.subtransaction)
-                || !seen.insert((call.target.table, call.key.clone()))
+        for call in self.0.take().rev() {
+            if !seen.insert((call.target.table, call.key.clone()))
                 || call.position == unsealed::end_of_entries()
             {
                 continue;

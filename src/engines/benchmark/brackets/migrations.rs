@@ -10,20 +10,12 @@ use crate::error::{self, ddl as errors};
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{scan, view_columns};
 use crate::pg::transaction;
+use crate::pg::transaction::savepoint_list::SavepointList;
 use crate::pg::trees::ddl_command::{DdlAction, DdlCommand, DdlTarget};
-use pgrx::pg_sys::{Oid, TransactionId};
-use std::cell::RefCell;
+use pgrx::pg_sys::Oid;
 
-/// The names that one transaction has taken from the tables and columns of bracket views.
-#[derive(Default)]
-struct VacatedNames {
-    transaction: Option<TransactionId>,
-    by_view: Vec<(Oid, FormerName)>,
-}
-
-backend_state! {
-    static VACATED: RefCell<VacatedNames> = RefCell::default();
-}
+/// Bracket views, each with a name that this transaction has taken from its table or a column.
+static VACATED: SavepointList<(Oid, FormerName)> = SavepointList::empty();
 
 /// Forgets the bracket views that a DROP VIEW is about to drop by name. The rule of a view that
 /// CASCADE drops stays, so that its loss is reported.
@@ -90,22 +82,14 @@ fn views_of(table: Oid) -> Vec<Table> {
 }
 
 fn check_at_commit(view: Oid, name: FormerName) {
-    VACATED.with_borrow_mut(|vacated| {
-        // The list of a transaction that was rolled back is still there.
-        if vacated.transaction != transaction::id() || vacated.by_view.is_empty() {
-            vacated.transaction = transaction::id();
-            vacated.by_view.clear();
-            transaction::before_commit(refuse_swaps);
-        }
-        vacated.by_view.push((view, name));
-    });
+    VACATED.push((view, name));
+    transaction::before_commit(refuse_swaps);
 }
 
-/// Decides by the stored rules, which reflect a ROLLBACK TO SAVEPOINT and a repeated create call.
-/// A loss that an earlier transaction caused rejects no migration.
+/// Decides by the stored rules, which reflect a repeated create call. A loss that an earlier
+/// transaction caused rejects no migration.
 fn refuse_swaps() {
-    let vacated = VACATED.with_borrow_mut(|vacated| std::mem::take(&mut vacated.by_view));
-    for (view, name) in vacated {
+    for (view, name) in VACATED.take() {
         let Some(rule) = RelationName::of(view).and_then(|view| rules::of_view(&view)) else {
             continue;
         };

@@ -3,14 +3,14 @@
 //! start a cooldown.
 
 use crate::engines::benchmark::objects::name::BenchmarkName;
-use crate::pg::transaction::rollback::{self, Forget};
+use crate::pg::transaction::rollback;
 use pgrx::pg_sys::{Oid, SubTransactionId};
 use std::cell::RefCell;
 
 backend_state! {
     /// The OIDs of the tables `<name>_people`.
     static UNREAD: RefCell<Vec<Oid>> = {
-        rollback::subscribe(&Forget(forget));
+        rollback::subscribe(forget);
         RefCell::default()
     };
 }

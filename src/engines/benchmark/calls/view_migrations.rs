@@ -12,24 +12,14 @@ use crate::engines::benchmark::over_view::{PersonView, failure};
 use crate::engines::benchmark::setup::{transition, view_checks};
 use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::lookup::RelationName;
-use crate::pg::transaction::rollback::{self, Forget};
+use crate::pg::transaction::savepoint_list::SavepointList;
 use crate::pg::transaction::{self, rewrite};
 use crate::pg::{query, writer};
-use pgrx::pg_sys::{Oid, SubTransactionId, panic::ErrorReport};
-use std::cell::RefCell;
+use pgrx::pg_sys::{Oid, panic::ErrorReport};
 
-backend_state! {
-    /// The tables `<name>_withdrawn` of the benchmarks that a replaced view has left unsafe. Unlike
-    /// a benchmark's name, an OID survives the renaming of its schema.
-    static OUTDATED: RefCell<Vec<(SubTransactionId, Oid)>> = {
-        rollback::subscribe(&Forget(forget));
-        RefCell::default()
-    };
-}
-
-fn forget(first: SubTransactionId) {
-    OUTDATED.with_borrow_mut(|all| all.retain(|(by, _)| *by < first));
-}
+/// The tables `<name>_withdrawn` of the benchmarks that a replaced view has left unsafe. Unlike a
+/// benchmark's name, an OID survives the renaming of its schema.
+static OUTDATED: SavepointList<Oid> = SavepointList::empty();
 
 /// Adds the reasons why the view is no longer safe to publish.
 pub fn find_problems(name: &BenchmarkName, target: &PersonView, check: &mut ProblemCollector) {
@@ -82,14 +72,13 @@ pub fn follow_replaced_view(name: &BenchmarkName, replaced: Oid) {
         }
     });
     if !is_safe || consent::open_view(&target.view).is_some() {
-        let outdated = (rollback::subtransaction(), name.required("withdrawn"));
-        OUTDATED.with_borrow_mut(|all| all.push(outdated));
+        OUTDATED.push(name.required("withdrawn"));
         transaction::before_commit(refuse_outdated);
     }
 }
 
 fn refuse_outdated() {
-    for (_, withdrawn) in OUTDATED.take() {
+    for withdrawn in OUTDATED.take() {
         if let Some(name) = BenchmarkName::of_table(withdrawn, "withdrawn")
             && let Some(target) = PersonView::of(&name)
         {

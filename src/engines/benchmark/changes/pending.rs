@@ -10,7 +10,7 @@ use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::objects::person_id::PersonId;
 use crate::pg::limited::{self, MemoryGrowth};
 use crate::pg::transaction::deferred::{self, Stage};
-use crate::pg::transaction::rollback::{self, Forget};
+use crate::pg::transaction::rollback;
 use pgrx::pg_sys::{Oid, SubTransactionId};
 use rustc_hash::FxHashMap;
 use std::cell::{Cell, RefCell};
@@ -30,7 +30,7 @@ struct Changes {
 backend_state! {
     /// By the OID of `<name>_withdrawn`, which survives the renaming of its schema.
     static CHANGES: RefCell<FxHashMap<Oid, Changes>> = {
-        rollback::subscribe(&Forget(forget));
+        rollback::subscribe(forget);
         RefCell::default()
     };
     static GROWTH: Cell<MemoryGrowth> = Cell::default();

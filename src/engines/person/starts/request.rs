@@ -22,12 +22,9 @@ use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::deferred::{self, Stage};
 use pgrx::pg_sys::Oid;
-use std::cell::RefCell;
 use std::collections::HashSet;
 
-backend_state! {
-    static CALLS: RefCell<ErasureCalls> = RefCell::default();
-}
+static CALLS: ErasureCalls = ErasureCalls::empty();
 
 pub fn with_search_settings<T>(work: impl FnOnce() -> T) -> T {
     with_settings(&[SAFE_SEARCH_PATH, (c"timezone", "UTC")], work)
@@ -63,10 +60,9 @@ pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
     let found = job.run(&person, job.in_tables(&person).with(&stored));
     pending::write(people, &id, found.without(&stored), kind);
 
-    let target = ErasureTarget::of(people);
-    CALLS.with_borrow_mut(|calls| calls.add(target, id.clone()));
+    CALLS.add(ErasureTarget::of(people), id.clone());
     deferred::at_commit(Stage::RepeatedPeople, || {
-        with_search_settings(|| CALLS.take().repeat(repeat_at_commit))
+        with_search_settings(|| CALLS.repeat(repeat_at_commit))
     });
     // That search misses a post which the transaction goes on to detach from the person, as with
     // `SET user_id = NULL, body = ''`. So also repeat the erasure of the live rows by their keys.
