@@ -7,16 +7,12 @@
 
 use super::recheck::{self, ChangedId, CheckTime};
 use crate::engines::benchmark::objects::name::BenchmarkName;
-use crate::engines::benchmark::objects::person_id::PersonId;
 use crate::pg::limited::{self, MemoryGrowth};
 use crate::pg::transaction::deferred::{self, Stage};
 use crate::pg::transaction::rollback;
 use pgrx::pg_sys::{Oid, SubTransactionId};
 use rustc_hash::FxHashMap;
 use std::cell::{Cell, RefCell};
-
-/// The most bytes that the allocator adds to a text id.
-const ALLOCATION_OVERHEAD: usize = 32;
 
 #[derive(Default)]
 struct Changes {
@@ -67,12 +63,8 @@ pub fn add(withdrawn: Oid, changed: ChangedId) {
 
     // Check the memory outside the borrow, because the check can abort the transaction without
     // unwinding. The check at the commit needs a copy of each id.
-    let text_bytes = match &changed.id {
-        PersonId::Text(id) => id.len() + ALLOCATION_OVERHEAD,
-        PersonId::Uuid(_) | PersonId::Integer(_) => 0,
-    };
     let mut growth = GROWTH.get();
-    growth.add(2 * (size_of::<ChangedId>() + text_bytes));
+    growth.add(2 * (size_of::<ChangedId>() + changed.id.heap_bytes()));
     GROWTH.set(growth);
 
     let by = rollback::subtransaction();

@@ -9,6 +9,9 @@ use pgrx::datum::{DatumWithOid, Uuid};
 use pgrx::prelude::*;
 use serde_json::Value;
 
+/// The most bytes that the allocator adds to a text id.
+const ALLOCATION_OVERHEAD: usize = 32;
+
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum PersonId {
     Uuid(Uuid),
@@ -161,6 +164,14 @@ impl PersonId {
             PersonId::Uuid(_) => IdType::Uuid,
             PersonId::Integer(_) => IdType::Integer,
             PersonId::Text(_) => IdType::Text,
+        }
+    }
+
+    /// Returns the memory that a copy of the id needs in addition to `size_of::<PersonId>()`.
+    pub fn heap_bytes(&self) -> usize {
+        match self {
+            PersonId::Text(id) => id.len() + ALLOCATION_OVERHEAD,
+            PersonId::Uuid(_) | PersonId::Integer(_) => 0,
         }
     }
 
