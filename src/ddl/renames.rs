@@ -9,7 +9,7 @@ use crate::attachment::stored_rules;
 use crate::attachment::table::Table;
 use crate::engines::benchmark::brackets::migrations as bracket_views;
 use crate::pg::catalog::lookup;
-use crate::pg::trees::ddl_command::{DdlAction, DdlEvent, DdlTarget};
+use crate::pg::trees::ddl_command::{DdlAction, DdlEvent};
 use crate::{engines, settings};
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -34,12 +34,8 @@ pub fn start(event: &DdlEvent) {
         return;
     }
 
-    let relations = command.targets.iter().flat_map(|target| match target {
-        DdlTarget::Relation(relation) => vec![*relation],
-        DdlTarget::Schema(schema) => lookup::members_of(schema, "pg_class"),
-        _ => Vec::new(),
-    });
-    let tables = relations
+    let tables = command
+        .relations()
         .filter(|relation| lookup::is_table(*relation) || lookup::is_view(*relation))
         .filter_map(Table::of);
     let tables = tables.collect();

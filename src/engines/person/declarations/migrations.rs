@@ -26,7 +26,7 @@ use crate::pg::context::{is_extension_script, message_start};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
-use crate::pg::trees::ddl_command::{DdlAction, DdlCommand, DdlEvent, DdlTarget};
+use crate::pg::trees::ddl_command::{DdlAction, DdlCommand, DdlEvent};
 use crate::pg::trees::trigger_command::TriggerCommand;
 use crate::{attachment, settings, state};
 use pgrx::PgLogLevel;
@@ -194,14 +194,7 @@ fn ends_recording(command: &TriggerCommand) -> bool {
 }
 
 fn read_map_before(command: &DdlCommand) -> Option<MapBeforeDdl> {
-    let tables = || {
-        let relations = command.targets.iter().flat_map(|target| match target {
-            DdlTarget::Relation(relation) => vec![*relation],
-            DdlTarget::Schema(schema) => lookup::members_of(schema, "pg_class"),
-            _ => Vec::new(),
-        });
-        relations.filter(|relation| lookup::is_table(*relation))
-    };
+    let tables = || command.relations().filter(|one| lookup::is_table(*one));
     let may_have_links = |table: Oid| {
         !lookup::is_partition(table)
             && (attachment::trigger::may_be_on(&[table])
