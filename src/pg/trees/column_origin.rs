@@ -1,10 +1,11 @@
 //! Finds the columns of tables from which a view computes one of its columns.
 
+use super::nodes::{items, nth, with_query};
 use crate::pg::catalog;
+use pgrx::pg_guard;
 use pgrx::pg_sys::{self, Node, NodeTag, Oid, Query, RTEKind, RangeTblEntry};
-use pgrx::{PgList, pg_guard};
 use std::collections::BTreeSet;
-use std::ffi::{CStr, c_void};
+use std::ffi::c_void;
 
 /// A table's OID and the number of its column.
 pub type ColumnOrigin = (u32, i16);
@@ -53,9 +54,9 @@ impl OriginSearch {
                 let target = pg_sys::get_tle_by_resno((*query).targetList, column);
                 visit(target.cast(), std::ptr::from_mut(self).cast());
             } else {
-                for branch in PgList::<RangeTblEntry>::from_pg((*query).rtable).iter_ptr() {
-                    if (*branch).rtekind == RTEKind::RTE_SUBQUERY {
-                        self.output((*branch).subquery, column, enclosing + 1);
+                for branch in items::<RangeTblEntry>((*query).rtable) {
+                    if branch.rtekind == RTEKind::RTE_SUBQUERY {
+                        self.output(branch.subquery, column, enclosing + 1);
                     }
                 }
             }
@@ -74,26 +75,21 @@ impl OriginSearch {
         let (column, place) = (var.varattno, usize::try_from(var.varattno - 1).ok()?);
         // SAFETY: the kind of a range table entry says which of its fields are set.
         unsafe {
-            let entries = PgList::<RangeTblEntry>::from_pg((*self.queries[level]).rtable);
-            let entry = &*entries.get_ptr(usize::try_from(var.varno - 1).ok()?)?;
-            let nth = |list| PgList::<Node>::from_pg(list).get_ptr(place);
+            let entries = items::<RangeTblEntry>((*self.queries[level]).rtable);
+            let entry = *entries.get(usize::try_from(var.varno - 1).ok()?)?;
 
             match entry.rtekind {
                 RTEKind::RTE_RELATION => self.relation(entry.relid, column),
                 RTEKind::RTE_SUBQUERY => self.output(entry.subquery, column, level + 1),
-                RTEKind::RTE_JOIN => self.expression(nth(entry.joinaliasvars)?, level),
+                RTEKind::RTE_JOIN => self.expression(nth(entry.joinaliasvars, place)?, level),
                 RTEKind::RTE_FUNCTION => self.expression(entry.functions.cast(), level),
                 RTEKind::RTE_VALUES => self.expression(entry.values_lists.cast(), level),
                 #[cfg(feature = "pg18")]
-                RTEKind::RTE_GROUP => self.expression(nth(entry.groupexprs)?, level),
+                RTEKind::RTE_GROUP => self.expression(nth(entry.groupexprs, place)?, level),
                 RTEKind::RTE_CTE if !entry.self_reference => {
                     let level = level.checked_sub(entry.ctelevelsup as usize)?;
-                    let all = (*self.queries[level]).cteList;
-                    let all = PgList::<pg_sys::CommonTableExpr>::from_pg(all);
-                    let name = CStr::from_ptr(entry.ctename);
-                    let mut all = all.iter_ptr();
-                    let named = all.find(|one| CStr::from_ptr((**one).ctename) == name)?;
-                    self.output((*named).ctequery.cast(), column, level + 1);
+                    let with = with_query(self.queries[level], entry)?;
+                    self.output(with.ctequery.cast(), column, level + 1);
                 }
                 _ => (),
             }

@@ -1,10 +1,11 @@
 //! Reads PostgreSQL's expression trees.
 
+use super::nodes::{items, pointers};
 use crate::pg::catalog::lookup::{is_builtin, text};
 use crate::pg::query::record::output;
 use crate::pg::utf8;
 use pgrx::pg_sys::{self, Node, NodeTag, Oid};
-use pgrx::{FromDatum, PgList, is_a, pg_guard};
+use pgrx::{FromDatum, is_a, pg_guard};
 use std::collections::BTreeSet;
 use std::ffi::c_void;
 
@@ -55,12 +56,7 @@ unsafe fn term(node: *mut Node) -> ExpressionTerm {
     // exist.
     unsafe {
         pg_sys::check_stack_depth();
-        let terms = |list| {
-            PgList::<Node>::from_pg(list)
-                .iter_ptr()
-                .map(|one| term(one))
-                .collect::<Vec<_>>()
-        };
+        let terms = |list| pointers(list).map(|one| term(one)).collect::<Vec<_>>();
         let call = |name, arguments| {
             ExpressionTerm::Call(text(name).unwrap_or_default(), terms(arguments))
         };
@@ -92,7 +88,7 @@ unsafe fn term(node: *mut Node) -> ExpressionTerm {
             },
             NodeTag::T_ScalarArrayOpExpr => {
                 let test = &*node.cast::<pg_sys::ScalarArrayOpExpr>();
-                let arguments = Vec::from_iter(PgList::<Node>::from_pg(test.args).iter_ptr());
+                let arguments: Vec<_> = pointers(test.args).collect();
                 let mut list = arguments[1];
                 if is_a(list, NodeTag::T_ArrayCoerceExpr) {
                     list = (*list.cast::<pg_sys::ArrayCoerceExpr>()).arg.cast();
@@ -139,13 +135,8 @@ fn constant(constant: &pg_sys::Const) -> ExpressionTerm {
 pub(in crate::pg) unsafe fn columns(node: *mut Node) -> Vec<i16> {
     // SAFETY: the caller passes an analyzed expression. Before planning, the list holds Var nodes
     // only. Unlike `pull_varattnos`, this function accepts a subquery.
-    let numbers = unsafe {
-        let found = PgList::<pg_sys::Var>::from_pg(pg_sys::pull_vars_of_level(node, 0));
-        found
-            .iter_ptr()
-            .map(|column| (*column).varattno)
-            .collect::<BTreeSet<_>>()
-    };
+    let found = unsafe { items::<pg_sys::Var>(pg_sys::pull_vars_of_level(node, 0)) };
+    let numbers: BTreeSet<_> = found.iter().map(|column| column.varattno).collect();
     Vec::from_iter(numbers)
 }
 

@@ -9,10 +9,11 @@ use super::{
     WHOLE_ROW,
 };
 use crate::pg::catalog::lookup;
+use crate::pg::trees::nodes::{cast, items, nth, pointers, with_query};
 use crate::pg::trees::view_inputs::copy_of_query;
 use pgrx::pg_sys::{self, JoinType, List, Node, NodeTag, Oid, Query, RTEKind, RangeTblEntry};
-use pgrx::{PgList, is_a, pg_guard};
-use std::ffi::{CStr, c_void};
+use pgrx::{is_a, pg_guard};
+use std::ffi::c_void;
 
 const ID_EQUALITIES: [u32; 11] = [
     pg_sys::F_INT2EQ,
@@ -180,11 +181,11 @@ impl Reader {
         // SAFETY: see the top of the file.
         unsafe {
             pg_sys::check_stack_depth();
-            if !is_a(node, NodeTag::T_SetOperationStmt) {
+            let Some(step) = cast::<pg_sys::SetOperationStmt>(node, NodeTag::T_SetOperationStmt)
+            else {
                 self.add_from_item(node, branches);
                 return false;
-            }
-            let step = &*node.cast::<pg_sys::SetOperationStmt>();
+            };
             let sides = [step.larg, step.rarg].map(|side| self.add_branches(side, branches));
             sides.contains(&true) || !step.all || step.op != pg_sys::SetOperation::SETOP_UNION
         }
@@ -194,15 +195,14 @@ impl Reader {
         // SAFETY: see the top of the file.
         unsafe {
             pg_sys::check_stack_depth();
-            if is_a(item, NodeTag::T_RangeTblRef) {
-                let index = (*item.cast::<pg_sys::RangeTblRef>()).rtindex as usize - 1;
+            if let Some(reference) = cast::<pg_sys::RangeTblRef>(item, NodeTag::T_RangeTblRef) {
+                let index = reference.rtindex as usize - 1;
                 let id = self.level().first_entry + index;
                 self.relations[id] = self.entry(items((*self.level().query).rtable)[index], id);
                 return join.relations.push(id);
             }
-            if is_a(item, NodeTag::T_FromExpr) {
-                let from = &*item.cast::<pg_sys::FromExpr>();
-                for one in PgList::from_pg(from.fromlist).iter_ptr() {
+            if let Some(from) = cast::<pg_sys::FromExpr>(item, NodeTag::T_FromExpr) {
+                for one in pointers(from.fromlist) {
                     self.add_from_item(one, join);
                 }
                 return self.add_conditions(from.quals, join);
@@ -244,11 +244,10 @@ impl Reader {
     unsafe fn add_conditions(&mut self, condition: *mut Node, join: &mut Join) {
         // SAFETY: see the top of the file.
         unsafe {
-            if is_a(condition, NodeTag::T_BoolExpr)
-                && let all = &*condition.cast::<pg_sys::BoolExpr>()
+            if let Some(all) = cast::<pg_sys::BoolExpr>(condition, NodeTag::T_BoolExpr)
                 && all.boolop == pg_sys::BoolExprType::AND_EXPR
             {
-                for one in PgList::from_pg(all.args).iter_ptr() {
+                for one in pointers(all.args) {
                     self.add_conditions(one, join);
                 }
             } else if !condition.is_null() {
@@ -273,9 +272,7 @@ impl Reader {
                 RTEKind::RTE_SUBQUERY => self.select(entry.subquery, id),
                 RTEKind::RTE_CTE if !entry.self_reference => {
                     self.above(entry.ctelevelsup, |outer| {
-                        let name = CStr::from_ptr(entry.ctename);
-                        let all = items::<pg_sys::CommonTableExpr>((*outer.level().query).cteList);
-                        let with = all.iter().find(|one| CStr::from_ptr(one.ctename) == name);
+                        let with = with_query(outer.level().query, entry);
                         let with = with.expect("the parser has resolved the name of a WITH query");
                         if with.cterecursive {
                             Relation::Computed(Term::Subquery(outer.subquery(with.ctequery.cast())))
@@ -355,7 +352,7 @@ impl Reader {
                 }
             };
             let place = usize::try_from(var.varattno - 1).ok();
-            let meaning = place.and_then(|place| PgList::from_pg(meanings).get_ptr(place));
+            let meaning = place.and_then(|place| nth(meanings, place));
             outer.term(meaning.unwrap_or(meanings.cast()))
         })
     }
@@ -392,9 +389,7 @@ unsafe fn equality(test: &pg_sys::OpExpr, operands: Vec<Term>) -> Term {
     // SAFETY: see the top of the file. The lookups in the catalog's cache accept any OID that the
     // parser has stored.
     let is_equality = unsafe {
-        let first = PgList::<Node>::from_pg(test.args)
-            .head()
-            .unwrap_or_default();
+        let first = nth(test.args, 0).unwrap_or_default();
         lookup::is_builtin(test.opno)
             && pg_sys::op_mergejoinable(test.opno, pg_sys::exprType(first))
             && (test.inputcollid == Oid::INVALID
@@ -463,14 +458,6 @@ unsafe fn key_numbers(query: &Query, keys: *mut List) -> Vec<i16> {
             (*pg_sys::get_sortgroupref_tle(key.tleSortGroupRef, query.targetList)).resno
         };
         items(keys).into_iter().map(number).collect()
-    }
-}
-
-unsafe fn items<'a, T>(list: *mut List) -> Vec<&'a T> {
-    // SAFETY: see the top of the file.
-    unsafe {
-        let list = PgList::<T>::from_pg(list);
-        list.iter_ptr().map(|item| &*item).collect()
     }
 }
 
