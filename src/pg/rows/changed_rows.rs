@@ -5,7 +5,7 @@ use crate::pg::rows::jsonb_format::{self, JsonbElement};
 use crate::pg::rows::row::{StoredColumn, is_same};
 use crate::pg::rows::sent_rows::integer;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
-use crate::pg::rows::transition_tables::read_values;
+use crate::pg::rows::transition_tables::{read_values, start_reading};
 use crate::pg::rows::varlena_bytes;
 use crate::pg::unguarded;
 use pgrx::datum::DatumWithOid;
@@ -43,15 +43,9 @@ pub fn each_changed_row(
     // have pointers of their own, and may select them in `work`. After an ERROR, the abort releases
     // the slots and restores the memory context.
     unsafe {
-        let descriptor = (*data.tg_relation).rd_att;
         let readers = [data.tg_oldtable, data.tg_newtable].map(|rows| {
             rows.as_ref()?;
-            let pointer =
-                pg_sys::tuplestore_alloc_read_pointer(rows, pg_sys::EXEC_FLAG_REWIND as i32);
-            pg_sys::tuplestore_select_read_pointer(rows, pointer);
-            pg_sys::tuplestore_rescan(rows);
-            let slot =
-                pg_sys::MakeSingleTupleTableSlot(descriptor, &raw const pg_sys::TTSOpsMinimalTuple);
+            let (pointer, slot) = start_reading(trigger, rows);
             Some((rows, pointer, slot))
         });
         let slots = readers.map(|reader| reader.map_or(null_mut(), |(_, _, slot)| slot));

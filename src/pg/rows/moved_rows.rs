@@ -130,7 +130,7 @@ fn require_moved_rows(trigger: &PgTrigger, table: &PgRelation) {
     // SAFETY: the transition table holds rows of the trigger's table. After an ERROR the abort
     // releases the slot.
     unsafe {
-        let slot = start_reading(trigger, old_rows);
+        let (_, slot) = start_reading(trigger, old_rows);
         while !missing.is_empty() && pg_sys::tuplestore_gettupleslot(old_rows, true, false, slot) {
             pgrx::check_for_interrupts!();
             missing.remove(&hash(table, slot));

@@ -56,7 +56,7 @@ pub fn each_new_row(
     // pointers of their own. The bytes live in the slot or in `of_row`, which is reset after `read`
     // has dropped them.
     unsafe {
-        let slot = start_reading(trigger, rows);
+        let (_, slot) = start_reading(trigger, rows);
         while pg_sys::tuplestore_gettupleslot(rows, true, false, slot) {
             pgrx::check_for_interrupts!();
             read_values(slot);

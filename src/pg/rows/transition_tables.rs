@@ -53,21 +53,23 @@ pub(in crate::pg) unsafe fn read_values(slot: *mut pg_sys::TupleTableSlot) {
     }
 }
 
-/// Moves to the start of a transition table without disturbing its other readers. Returns a slot
-/// for its rows.
+/// Moves to the start of a transition table without disturbing its other readers. Returns the
+/// new read pointer, which is selected, and a slot for the rows.
 ///
 /// # Safety
 /// `rows` is a transition table of the trigger.
 pub(in crate::pg) unsafe fn start_reading(
     trigger: &PgTrigger,
     rows: *mut pg_sys::Tuplestorestate,
-) -> *mut pg_sys::TupleTableSlot {
+) -> (i32, *mut pg_sys::TupleTableSlot) {
     // SAFETY: the trigger's relation is open, and the table lives as long as the trigger runs.
     unsafe {
         let pointer = pg_sys::tuplestore_alloc_read_pointer(rows, pg_sys::EXEC_FLAG_REWIND as i32);
         pg_sys::tuplestore_select_read_pointer(rows, pointer);
         pg_sys::tuplestore_rescan(rows);
         let descriptor = (*trigger.trigger_data().tg_relation).rd_att;
-        pg_sys::MakeSingleTupleTableSlot(descriptor, &raw const pg_sys::TTSOpsMinimalTuple)
+        let slot =
+            pg_sys::MakeSingleTupleTableSlot(descriptor, &raw const pg_sys::TTSOpsMinimalTuple);
+        (pointer, slot)
     }
 }
