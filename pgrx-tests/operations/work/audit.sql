@@ -3,6 +3,8 @@ SET community_core.side_schema = 'side';
 CREATE TABLE notes (id int PRIMARY KEY, body text);
 CREATE TABLE moments (name text, at timestamptz);
 SELECT community_core.audit_tables('{notes}');
+-- The reference of audit_feed asks for this index if an actor is rare.
+CREATE INDEX ON side.audit_log (actor_id, id);
 -- data
 INSERT INTO notes SELECT n, 'first' FROM generate_series(1, <n>) n;
 -- operations

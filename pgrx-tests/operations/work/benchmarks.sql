@@ -50,6 +50,6 @@ all: UPDATE ranked SET wage = wage + 500 WHERE id % 10 = <i>; SELECT community_c
 all: SELECT community_core.refresh_benchmark('side.latest_pay', "full" => true)
 all: SELECT community_core.benchmark_coverage('side.plain_pay'), community_core.benchmark_accuracy('side.picked_pay')
 all: SELECT community_core.benchmark_once('SELECT id AS subject, wage AS value, shares AS consent, town FROM plain', '{town}')
-all: SELECT community_core.create_bracket_view('side.rates', 'plain_rows', 'member_id', 'amount', 'agreed', '{3000,3500,4000,4500,5000}'); SELECT * FROM side.rates
+all: SELECT community_core.create_bracket_view('side.rates', 'plain', 'id', 'wage', 'shares', '{3000,3500,4000,4500,5000}'); SELECT * FROM side.rates
 all: CALL community_core.maintain()
 all: SELECT community_core.status()

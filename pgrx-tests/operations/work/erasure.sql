@@ -19,13 +19,14 @@ first: SET LOCAL community_core.audit_context = 'marks'; UPDATE members SET dele
 first: SET LOCAL community_core.audit_context = 'page'; UPDATE pages SET body = 'Mistake' WHERE id = 1
 all: DELETE FROM members WHERE id > 20 AND id % 50 = 5 * <i> + 2
 one: UPDATE members SET name = 'New' WHERE id = <i>
-one: SELECT community_core.revert_changes('pages', context => 'page', dry_run => true)
 all: UPDATE members SET deleted_at = now() WHERE id > 20 AND id % 50 = 5 * <i> + 2
 one: UPDATE members SET deleted_at = now() WHERE id = <i>
 one: UPDATE members SET deleted_at = NULL WHERE id = 21 + 5 * <i>
 all: SELECT community_core.revert_changes('members', context => 'marks', dry_run => true)
 one: SELECT community_core.export_person_of('members', '<i>')
 all: SELECT community_core.doctor()
+-- A revert lists the waiting people before and after its work, to notice a concurrent deletion.
+all: SELECT community_core.revert_changes('pages', context => 'page', dry_run => true)
 -- An erasure reads the entries of each linked table, unless the log has the index that status() suggests for a large one.
 all: DELETE FROM members WHERE id = <i>
 all: SELECT community_core.erase_person('members', '<i>')
