@@ -2710,7 +2710,7 @@ export namespace spaces {
     metadata: Json;
     post_id: string;
     /**
-     * From 1, without gaps.
+     * From 1. A version that the server has deleted leaves a gap.
      */
     version_number: number;
   }
