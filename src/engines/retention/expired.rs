@@ -132,7 +132,7 @@ fn search(table: Oid, policies: &[&Policy]) -> Option<Finding> {
         let all = expired_keys_query(policies, table, logged, "")?;
         let call = format!(
             "community_core.erase_audit_record({}, k.key)",
-            table.literal()
+            audited.root().as_ref().unwrap_or(&audited).table.literal()
         );
         if rows == 0 {
             return None;

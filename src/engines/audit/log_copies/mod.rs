@@ -38,7 +38,7 @@ use super::spec::{AuditLog, Recording};
 use crate::attachment::literal::{document, text_array};
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
-use crate::pg::catalog::quote_literal;
+use crate::pg::catalog::{lookup, quote_literal};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
 use std::cell::OnceCell;
@@ -114,6 +114,13 @@ impl AuditedTable {
             table: Table::of(table)?,
             readers: OnceCell::new(),
         })
+    }
+
+    /// For a partition, returns the audited table whose history covers it. Writes through that
+    /// table are logged under its name, so an erasure must start there.
+    pub fn root(&self) -> Option<AuditedTable> {
+        let mut above = lookup::ancestors(self.table.oid).into_iter().rev();
+        above.find_map(AuditedTable::of)
     }
 
     /// Checks whether new entries contain the column.
@@ -203,6 +210,9 @@ impl AuditedTable {
     /// its earlier logs that the current user owns. A log under a legal hold may postpone this.
     /// Warns of entries that were not written as erasable.
     pub fn erase(&self, keys: &[String]) {
+        if let Some(root) = self.root() {
+            return root.erase(keys);
+        }
         if !keys.is_empty() {
             let (_, kept) = erase::erase_records(self.readers(), keys, KeyHolders::Last);
             warn_of_kept(&self.table, kept);
