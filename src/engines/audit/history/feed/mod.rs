@@ -80,6 +80,16 @@ impl Feed {
         refuse_partition(target, None);
         let scope = LogScope::of(target);
         let mut query = FeedQuery::new(scope.clone(), request.since);
+        // These filters may have an index that finds few entries, but not in the feed's order.
+        if [
+            request.key,
+            request.actor,
+            request.context,
+            request.transaction,
+        ] == [None; 4]
+        {
+            query.avoid_blind_sort();
+        }
         let operation = request
             .operation
             .map(|word| normalize_operation(&scope.layout.log, word));

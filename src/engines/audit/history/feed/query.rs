@@ -36,6 +36,10 @@ const HAS_HASH_INDEX: &str = "
 SELECT true FROM pg_index WHERE indrelid = $1 AND indkey[0] = 0 AND indisvalid
    AND pg_get_expr(indexprs, indrelid) = format('hashtext(%I)', $2) AND NOT row_security_active($1)";
 
+const HAS_STATISTICS: &str = "
+SELECT true FROM pg_stats s, pg_class c
+WHERE c.oid = $1 AND s.tablename = c.relname AND s.schemaname = (SELECT nspname FROM pg_namespace WHERE oid = c.relnamespace) LIMIT 1";
+
 /// Makes the planner read the index on `(hashtext(context), id)` in order. It has no statistics for
 /// the expression of a partial index, and would sort all entries of a context for each page.
 const IN_INDEX_ORDER: &[Setting] = &[(c"enable_sort", "off")];
@@ -163,6 +167,16 @@ impl FeedQuery {
             }
         }
         self.conditions.push(format!("({})", tests.join(" OR ")));
+    }
+
+    /// Reads one table's entries in the feed's order if the log has no statistics. The planner
+    /// would expect so few of them that it sorts them all for each page.
+    pub fn avoid_blind_sort(&mut self) {
+        let log = &self.scope.layout.log;
+        let is_analyzed = || query::is_true(HAS_STATISTICS, &[log.table.into()]);
+        if !self.scope.is_whole_log && !log.owner_switch().run(is_analyzed) {
+            self.planner_settings = IN_INDEX_ORDER;
+        }
     }
 
     fn has_hash_index(&self, column: &str) -> bool {
@@ -351,11 +365,14 @@ impl FeedQuery {
 
         let sql = layout.sql(LAST_MOMENTS);
         let mut ends = BTreeMap::new();
-        layout.log.owner_switch().run(|| {
+        let read = || {
             query::for_each(&sql, &[starts.into(), ids.into()], |row| {
                 ends.insert((row.get(1), row.text(2)), microseconds(row, 3));
             })
-        });
+        };
+        // Without statistics, the planner would sort all entries of each transaction.
+        let owner = layout.log.owner_switch();
+        owner.run(|| with_settings(IN_INDEX_ORDER, read));
 
         for item in items {
             let end = ends.get(&transaction(item)).copied().flatten();
