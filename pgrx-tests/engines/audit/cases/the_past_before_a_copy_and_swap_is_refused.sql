@@ -25,6 +25,10 @@ SELECT test.holds(:'said' ~ 'WARNING: .*took the name of another table', :'said'
 \set said `psql -XAtqc "SELECT community_core.audit_row_at('invoices', '2', :'unfilled'), community_core.audit_row_at('invoices', '1', now())" 2>&1`
 SELECT test.equal(:'said'::text, '{"id": 2, "cents": 20}|{"id": 1, "cents": 10}');
 
+-- Only the original has an entry about row 3, which the table no longer contains.
+\set said `psql -XAtqc "SELECT community_core.audit_row_at('invoices', '3', now())" 2>&1`
+SELECT test.holds(:'said' ~ 'WARNING: .*took the name of another table', :'said');
+
 -- A table that gets its own name back has replaced no other.
 ALTER TABLE invoices RENAME TO bills;
 ALTER TABLE bills ADD note text;

@@ -29,6 +29,8 @@ pub fn changes(audited_row: &AuditedRow) -> Vec<LogEntry> {
 
 pub struct RowHistory {
     pub changes: Vec<LogEntry>,
+    /// False if some changes fit several orders, as when their column has been dropped since.
+    pub is_certain: bool,
     /// The time of a TRUNCATE that removed the only evidence for the order of earlier changes.
     pub unordered_until: Option<i64>,
 }
@@ -85,6 +87,7 @@ fn in_order(audited_row: &AuditedRow, mut changes: Vec<LogEntry>) -> RowHistory 
     let truncation = truncations.first().filter(|_| !is_certain);
     RowHistory {
         changes: listed,
+        is_certain,
         unordered_until: truncation.and_then(|one| one.moment),
     }
 }

@@ -32,6 +32,7 @@ pub fn row_at(audited_row: &AuditedRow, time: TimestampWithTimeZone) -> Option<I
     Snapshot::Active.run(|| {
         let RowHistory {
             changes,
+            is_certain,
             unordered_until,
         } = order::history(audited_row);
         version::require_all_visible(audited_row, &changes);
@@ -42,6 +43,11 @@ pub fn row_at(audited_row: &AuditedRow, time: TimestampWithTimeZone) -> Option<I
                 &table_name(reader.table),
                 reason,
             ));
+        }
+        if !is_certain && unordered_until.is_none() {
+            let reason = "the changes of one transaction fit several orders";
+            error::audit::doubtful_past(&table_name(reader.table), reason)
+                .report(PgLogLevel::WARNING);
         }
 
         let instant = Instant::of_row(reader, time, &changes);
@@ -145,11 +151,11 @@ fn warn_of_breaks(audited_row: &AuditedRow, changes: &[LogEntry], earlier: usize
         error::audit::doubtful_past(&table(), &gap.reason()).report(PgLogLevel::WARNING);
     }
 
-    // Before a copy-and-swap migration, an entry under the copy's name does not show what the
-    // original table contained.
+    // Before a copy-and-swap migration, an entry of the copy does not show what the original table
+    // contained. Afterwards, an entry of the original does not show what the copy contains.
     if let Some(swap) = reader.timeline.swapped_at
         && let Some(alias) = used.and_then(|change| change.origin.among(&reader.timeline.aliases))
-        && time.max(alias.until) <= swap
+        && (alias.until <= swap || known > Some(swap)) == (time <= swap)
     {
         error::audit::doubtful_past(&table(), &table::swap_reason(swap))
             .report(PgLogLevel::WARNING);
