@@ -4,8 +4,8 @@ use crate::claims::support::cluster::{CREATE_EXTENSION, Cluster, Database};
 use crate::claims::support::pages::{blocks, run_blocks, run_guide};
 use std::path::{Path, PathBuf};
 
-/// Blocks of these languages are quoted from a file in examples/. `pgsql` is SQL that the example's own test runs.
-const QUOTED: [&str; 6] = ["python", "rust", "ts", "ruby", "yaml", "pgsql"];
+/// Blocks of these languages are quoted from a file in examples/, or from `doctrine.php`. `pgsql` is SQL that the example's own test runs.
+const QUOTED: [&str; 7] = ["python", "rust", "ts", "ruby", "yaml", "pgsql", "php"];
 
 fn pages() -> Vec<PathBuf> {
     let root = Path::new(env!("CHECKOUT"));
@@ -235,7 +235,7 @@ fn programs(folder: &Path, found: &mut Vec<String>) {
 
 #[test]
 fn programs_on_a_page_are_quoted_from_the_examples() {
-    let mut examples = Vec::new();
+    let mut examples = vec![without_indentation(include_str!("doctrine.php"))];
     let folder = Path::new(env!("CHECKOUT")).join("examples");
     programs(&folder, &mut examples);
     let mut quotes = 0;

@@ -65,8 +65,12 @@ fn each_update_and_delete_of_a_refresh_and_of_the_modules_has_a_where() {
     let folders = entries
         .map(|entry| entry.path())
         .filter(|path| path.is_dir());
-    let refresh = ["publish/statements.rs", "compat"]
-        .map(|file| root.join("src/engines/benchmark").join(file));
+    let refresh = [
+        "objects/statements.rs",
+        "objects/layout.rs",
+        "changes/missed_withdrawals.rs",
+    ]
+    .map(|file| root.join("src/engines/benchmark").join(file));
     let paths = folders.chain(refresh);
     let texts = Vec::from_iter(paths.flat_map(|path| texts_below(&path)));
     let found = texts.iter().flat_map(|text| without_where(text));

@@ -3,8 +3,9 @@
 use std::path::Path;
 
 /// The allowed languages of code blocks. Without this list, the test would silently skip a misspelled one.
-const FENCES: [&str; 12] = [
+const FENCES: [&str; 13] = [
     "sql", "text", "sh", "json", "mermaid", "ini", "python", "rust", "ts", "ruby", "yaml", "pgsql",
+    "php",
 ];
 
 pub struct Block {

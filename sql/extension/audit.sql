@@ -23,7 +23,7 @@ Errors:
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
 - 42804: A `chain_by` column has an unsupported type.
-- 42P16: The table or an erasable column does not meet the requirements above, or the table is audited.
+- 42P16: The table or an erasable column does not meet the requirements above.
 - 55000: The log has another `chain_by`, or more erasable columns.
 
 Example:

@@ -208,9 +208,6 @@ errors! {
     audited_log(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "cannot audit {table}, because it belongs to an audit log, and the copies of its entries could not be erased",
         "Pass one of your own tables as the table to audit. community_core.verify_audit detects changes to a log.";
-    log_is_audited(table: &str) ERRCODE_INVALID_TABLE_DEFINITION,
-        "table {table} cannot become an audit log while it is audited, because the copies of its entries could not be erased",
-        "Call community_core.stop_audit_changes({table}) first." quoting table;
     bypassed_by_parent(table: &str, parent: &str, call: &str) ERRCODE_WARNING,
         "writes to {table} through its parent table {parent} are not logged",
         "Audit the parent with community_core.{call}.";

@@ -108,12 +108,8 @@ fn create_audit_log(
     erasable: default!(Option<Texts>, "NULL"),
 ) {
     let _snapshot = Snapshot::PerQuery.enter();
-    let log = required(log, "log").oid();
-    if find::log_name_of(log).is_some() && !find::is_log_or_side_table(log) {
-        crate::error::raise(crate::error::audit::log_is_audited(&log::table_name(log)));
-    }
     create::create(
-        log,
+        required(log, "log").oid(),
         chain_by.map(|names| names.0),
         erasable.map(|names| names.0),
     );

@@ -8,15 +8,10 @@ SELECT test.fails(format($$SELECT audit_tables('{%s}', 'public_audit')$$, name),
        test.fails(format($$SELECT audit_changes('public_audit.%s')$$, name), '22023', 'belongs to an audit log')
 FROM unnest('{audit_log, audit_log_seal}'::text[]) AS name;
 
+-- An audited table that becomes a log gets a warning, and status() goes on reporting it.
 CREATE TABLE events (id bigint PRIMARY KEY, name text);
 SELECT audit_tables('{events}');
-SELECT test.fails($$SELECT create_audit_log('events')$$, '42P16', 'stop_audit_changes');
-SELECT string_agg(pg_get_triggerdef(oid), '; ') AS triggers FROM pg_trigger WHERE tgrelid = 'events'::regclass AND tgname ~ '^audit_record' \gset
-SELECT stop_audit_changes('events');
 SELECT create_audit_log('events');
-
--- The dump of an earlier release can contain an audited log.
-:triggers;
 CREATE VIEW test.reported AS SELECT hint FROM status() WHERE level = 'warn' AND detail ~ 'is audited itself';
 SELECT test.equal(count(*), 1, 'reports of the audited log') FROM test.reported;
 SELECT audit_tables();
