@@ -385,38 +385,6 @@ SELECT * FROM community_core.erase_person('members', '77');
 $$;
 COMMENT ON FUNCTION repeat_erasures() IS
 'Internal. Runs the erasures whose deadline has passed, and erases the rows of recently erased people that were deleted since.';
-COMMENT ON FUNCTION create_audit_log(regclass, text[], text[]) IS
-$$Turns a table into an append-only audit log. Each entry is sealed (linked into a hash chain) before its transaction
-commits.
-
-Existing rows are sealed in their physical order. Calling it again repairs the log, without sealing any entries.
-After `drop_audit_log`, it continues the existing chains. Deleting a person's row in `auth.users` erases the person from the log.
-
-Your own row triggers, defaults and constraints on the log's `_seal` and `_head` tables run at commit, after deferred triggers.
-A trigger that a transaction creates after its last entry may not fire until the next transaction.
-
-Arguments:
-- log: An ordinary table owned by the caller, with a primary key of one uuid, integer or text column.
-- chain_by: Columns of type uuid, integer or text. Each combination of their values gets its own hash chain. NULL keeps the
-  current setting, which is a single chain for a new log.
-- erasable: Nullable columns that `erase_audit_subject` may clear. A uuid column in this list identifies a person, and the
-  columns listed after it belong to that person. A text or integer column identifies a person only if it comes first.
-  `column.key` refers to the ids under a key of a JSON column. NULL keeps the current list.
-
-Errors:
-- 22004: `log` is NULL.
-- 42501: The caller does not own the table.
-- 42703: A column does not exist.
-- 42804: A `chain_by` column has an unsupported type.
-- 42P16: The table or an erasable column does not meet the requirements above, or the table is audited.
-- 55000: The log has another `chain_by`, or more erasable columns.
-
-Example:
-CREATE TABLE logins (id bigint PRIMARY KEY, user_id uuid, address inet);
-SELECT community_core.create_audit_log('logins', erasable => '{user_id,address}');
--- This fails:
-DELETE FROM logins WHERE id = 1;
-$$;
 COMMENT ON FUNCTION audit_changes(regclass, regclass, jsonb, text[], boolean) IS
 $$Records INSERT, UPDATE, DELETE and TRUNCATE of a table in an audit log, with one entry for each row that changed.
 

@@ -302,7 +302,7 @@ fn log_verifications() -> Vec<OrderedTask> {
 
 /// Verifies all rows of `parent`. Unlike `verify_counters()`, it accepts imported values.
 fn verify_rollups(parent: &str) -> TaskOutcome {
-    let count = |table: Table| engines::rollup::count_differences(table.oid, "true");
+    let count = |table: Table| engines::rollup::count_differences(table.oid, None);
     verdict(Table::parse(parent).map_or(0, count))
 }
 

@@ -298,7 +298,7 @@ fn verify_counters(
 
     let mut all = Vec::new();
     inspect::each_counted(parent.map(Regclass::oid), |group| {
-        let differences = group.differences(&group.all_parents());
+        let differences = group.differences();
         all.extend(query::rows(&differences, &[], |row| {
             let key = row.value::<String>(1);
             let counter = row.value::<String>(2);
@@ -308,15 +308,14 @@ fn verify_counters(
     TableIterator::new(all)
 }
 
-/// Counts the wrong rollup values in the rows of `parent` that satisfy an SQL `condition` on the
+/// Counts the wrong rollup values in the rows of `parent` that satisfy `range`, a condition on the
 /// alias `p`. `maintain()` uses it to verify a table one range of pages at a time. Skips rollups
 /// that `validate_rollups` or an upgrade has still to count, and those that may hold imported values.
-pub fn count_differences(parent: pg_sys::Oid, condition: &str) -> usize {
+pub fn count_differences(parent: pg_sys::Oid, range: Option<&str>) -> usize {
     let mut count = 0;
     let is_exact = |_: &_, rollup: &_| !repair::imports::may_hold_imports(rollup);
     inspect::each_counted_if(inspect::of_caller(Some(parent)), is_exact, |group| {
-        let parents = format!("{} WHERE {condition}", group.all_parents());
-        count += query::rows(&group.differences(&parents), &[], |_| ()).len();
+        count += query::value::<i64>(&group.count_wrong(range), &[]).unwrap_or(0) as usize;
     });
     count
 }

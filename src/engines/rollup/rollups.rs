@@ -117,9 +117,7 @@ fn compare_rollup(
     let rows = rewrite::lock_and_read(&[request.child, request.parent], || {
         let child = open(request.child);
         as_owner(catalog::owner(&child), || {
-            let differences = groups(&spec, &child)
-                .pop()
-                .map(|group| group.differences(&group.all_parents()));
+            let differences = groups(&spec, &child).pop().map(|group| group.differences());
             differences
                 .map(|sql| query::rows(&sql, &[], |row| (row.get(1), row.get(5), row.get(6))))
         })

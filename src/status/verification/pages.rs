@@ -110,7 +110,7 @@ impl Pages {
 
     fn check(&self, range: &str) -> Result<(), Faults> {
         Faults::unless_zero(with_tid_scans(|| {
-            rollup::count_differences(self.parent.oid, range)
+            rollup::count_differences(self.parent.oid, Some(range))
         }))
     }
 }
