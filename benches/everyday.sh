@@ -19,6 +19,7 @@ bin=$("${PG_CONFIG:?}" --bindir)
 people=2000 failed=0
 
 # Prints the rows: work | kind | our schema | limit | statement, with @ for the schema.
+# The limits include the check that an id is not used again, and the work of keeping lastval().
 # The caller is person :n. :post is another person's post of 300 bytes, and :long is one of 5 KB.
 all_rows() {
     local answer='Late winter, and a third at most.'
@@ -28,11 +29,11 @@ all_rows() {
     cat <<ROWS
 forum: like|request|forum|700|INSERT INTO @.community_post_likes (post_id, user_id) VALUES (id(:post), id(:n))
 forum: like of a 5 KB post|request|forum|850|INSERT INTO @.community_post_likes (post_id, user_id) VALUES (id(:long), id(:n))
-forum: reply|request|forum|1000|INSERT INTO @.community_post_replies (post_id, author_id, content) VALUES (id(:post), id(:n), '$answer')
+forum: reply|request|forum|1050|INSERT INTO @.community_post_replies (post_id, author_id, content) VALUES (id(:post), id(:n), '$answer')
 tenancy: revenue|request|tenancy|2200|INSERT INTO @.revenue (organization_id, customer_id, amount, date) VALUES (id(:n), id(:n), 12.50, current_date)
 spaces: post|request|spaces|2850|INSERT INTO @.posts (space_id, author_id, title, body) VALUES (id(1), id(:n), 'When to prune?', '$question')
-spaces: comment|request|spaces|3500|INSERT INTO @.comments (space_id, post_id, author_id, body) VALUES (id(1), id(:post), id(:n), '$answer')
-spaces: vote|request|spaces|2300|INSERT INTO @.votes (space_id, post_id, profile_id, value) VALUES (id(1), id(:post), id(:n), 1)
+spaces: comment|request|spaces|3700|INSERT INTO @.comments (space_id, post_id, author_id, body) VALUES (id(1), id(:post), id(:n), '$answer')
+spaces: vote|request|spaces|2400|INSERT INTO @.votes (space_id, post_id, profile_id, value) VALUES (id(1), id(:post), id(:n), 1)
 a connection's first recorded update|first|ours|52000|UPDATE @.accounts SET cents = cents + 1 WHERE id = :n
 ROWS
 }
