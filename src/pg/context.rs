@@ -203,6 +203,9 @@ pub(in crate::pg) unsafe fn with_variable<V: Copy, T>(
 /// after them the session's temporary tables and types.
 pub const SAFE_SEARCH_PATH: (&CStr, &str) = (c"search_path", "pg_catalog, pg_temp");
 
+/// Makes the planner read a page of rows from an index in order, even if it expects few rows.
+pub const IN_INDEX_ORDER: &[Setting] = &[(c"enable_sort", "off")];
+
 /// Runs `work` so that CREATE makes ordinary objects and not members of the extension, also in a
 /// script of the extension.
 ///

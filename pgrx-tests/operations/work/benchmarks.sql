@@ -35,7 +35,8 @@ all: UPDATE latest SET wage = wage + 10 WHERE id % 10 = <i>
 all: SELECT community_core.drop_benchmark('side.billed_pay'); SELECT community_core.benchmark_table('side.billed_pay', 'billed_view', 'id', 'wage', 'agreed', '{town}')
 all: UPDATE picked SET wage = wage + 10 WHERE id % 10 = <i>
 all: SELECT community_core.refresh_benchmark('side.billed_pay', "full" => true)
-all: UPDATE billed_rows SET amount = amount + 10 WHERE id % 10 = <i>
+-- For a tenth of the people, the planner changes from lookups to one scan between the two sizes. Both are linear.
+all: UPDATE billed_rows SET amount = amount + 10 WHERE id % 2 = <i> % 2
 all: SELECT community_core.benchmark_table('side.ranked_pay', 'ranked_view', 'id', 'wage', 'agreed', '{town}')
 all: SELECT community_core.benchmark_table('side.plain_pay', 'plain', 'id', 'wage', 'shares', '{town}')
 one: UPDATE plain SET wage = wage + 1 WHERE id = <i>

@@ -19,7 +19,7 @@ use crate::error::{self, audit as errors};
 use crate::pg::catalog::operators::BUILT_IN_EQUAL;
 use crate::pg::catalog::{literal_list, lookup, quote_ident};
 use crate::pg::claims;
-use crate::pg::context::{Setting, with_settings};
+use crate::pg::context::{IN_INDEX_ORDER, Setting, with_settings};
 use crate::pg::query::{self, Record, Snapshot, Unpinned};
 use crate::pg::utf8::Utf8;
 use pgrx::datum::{DatumWithOid, TimestampWithTimeZone};
@@ -39,10 +39,6 @@ SELECT true FROM pg_index WHERE indrelid = $1 AND indkey[0] = 0 AND indisvalid
 const HAS_STATISTICS: &str = "
 SELECT true FROM pg_stats s, pg_class c
 WHERE c.oid = $1 AND s.tablename = c.relname AND s.schemaname = (SELECT nspname FROM pg_namespace WHERE oid = c.relnamespace) LIMIT 1";
-
-/// Makes the planner read the index on `(hashtext(context), id)` in order. It has no statistics for
-/// the expression of a partial index, and would sort all entries of a context for each page.
-const IN_INDEX_ORDER: &[Setting] = &[(c"enable_sort", "off")];
 
 /// The length limit in the WHERE clause of the partial index on `(context, id)`. Older logs have
 /// that index, and `status()` can suggest creating it.
@@ -161,6 +157,8 @@ impl FeedQuery {
                         of_log(column),
                         self.texts.len() + 2
                     );
+                    // The planner has no statistics for the expression of a partial index, and
+                    // would sort all entries of a context for each page.
                     self.planner_settings = IN_INDEX_ORDER;
                 }
                 tests.push(test);

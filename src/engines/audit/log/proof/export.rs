@@ -17,6 +17,7 @@ use crate::engines::audit::log::setup::protection;
 use crate::engines::audit::log::shape::LogShape;
 use crate::engines::audit::log::{Log, statements, stored_secrets};
 use crate::error;
+use crate::pg::context::{IN_INDEX_ORDER, with_settings};
 use crate::pg::query::{self, Record};
 use crate::pg::transaction::rewrite;
 use pgrx::pg_sys::Oid;
@@ -105,7 +106,7 @@ impl Export {
     fn read(&mut self, chain: String, after: i64) {
         let log = Log::open(self.table);
         let mut last = after;
-        log.owner_switch().run(|| {
+        let read = || {
             query::for_each(
                 &log.sql(statements::EXPORT),
                 &[chain.as_str().into(), after.into()],
@@ -141,7 +142,10 @@ impl Export {
                     }
                 },
             );
-        });
+        };
+        // Without statistics, the planner would sort the rest of the chain for each batch.
+        let owner = log.owner_switch();
+        owner.run(|| with_settings(IN_INDEX_ORDER, read));
 
         if self.lines.len() >= BATCH_SIZE {
             self.chains.insert(chain, last);
