@@ -25,8 +25,8 @@ def reason_of(error: DatabaseError) -> str:
     diagnostic = getattr(error.__cause__, "diag", None)
     reason = (diagnostic and explain(diagnostic)) or str(error)
     for beginning, hint in ADMIN_HINTS.items():
-        if reason.startswith(beginning):
-            return f"{reason.splitlines()[0]}\n{hint}"
+        if diagnostic and diagnostic.message_hint and reason.startswith(beginning):
+            return reason.removesuffix(diagnostic.message_hint) + hint
     return reason
 
 
