@@ -17,12 +17,17 @@ use pgrx::{PgRelation, pg_sys};
 use std::iter::zip;
 
 /// Lists the valid, non-deferrable unique indexes of table $1, with their expressions as SQL.
-/// Skips those that begin with an expression, such as `lower(email)`.
+/// Skips those that begin with an expression, such as `lower(email)`. Omits the expressions if
+/// comparing them could miss a conflict: NULLs conflict, or a function may need a search path.
 const UNIQUE_KEYS: &str = "
 SELECT ARRAY(SELECT unnest((indkey::int2[])[:indnkeyatts - 1])), indexprs::text, indpred::text, pg_get_expr(indpred, indrelid),
        coalesce(texts, '{}'), coalesce(types, '{}')
-FROM pg_index, LATERAL (SELECT array_agg(pg_get_indexdef(indexrelid, attnum, false)), array_agg(atttypid) FROM pg_attribute
-                        WHERE attrelid = indexrelid AND indkey[attnum - 1] = 0) AS expressions (texts, types)
+FROM pg_index, LATERAL (
+    SELECT array_agg(concat('(', pg_get_indexdef(indexrelid, attnum, false), ')', ' COLLATE ' || nullif(attcollation, 0)::regcollation)),
+           array_agg(atttypid)
+    FROM pg_attribute WHERE attrelid = indexrelid AND indkey[attnum - 1] = 0 AND NOT indnullsnotdistinct AND NOT EXISTS (
+        SELECT FROM pg_depend JOIN pg_proc f ON refclassid = f.tableoid AND refobjid = f.oid
+        WHERE classid = 'pg_class'::regclass AND objid = indexrelid AND f.probin IS NULL)) AS expressions (texts, types)
 WHERE indrelid = $1 AND indisunique AND indimmediate AND indisvalid AND indkey[0] <> 0
 ORDER BY indpred IS NOT NULL, indexrelid";
 
@@ -138,8 +143,9 @@ impl ConflictQuery {
         let compared = conditions.len();
 
         let values = key.inputs.iter().map(|name| {
+            let collate = operators::collate(catalog::column(table, name).collation);
             let (name, position) = argument(name);
-            format!("${position} AS {name}")
+            format!("${position}{collate} AS {name}")
         });
         let new = values.collect::<Vec<_>>().join(", ");
         // The expressions' columns are already compared above. Without this, the search in

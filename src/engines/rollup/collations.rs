@@ -4,9 +4,10 @@
 //! copy a value from their tag.
 
 use super::spec::Rollup;
+use crate::pg::catalog::operators::collate;
 use crate::pg::catalog::{Column, columns, constraints};
 use crate::pg::query::{self, Snapshot};
-use pgrx::pg_sys::{self, Oid};
+use pgrx::pg_sys::Oid;
 
 /// Returns the COLLATE clauses for a key column of the parent and of the child. At least one is
 /// empty.
@@ -41,13 +42,4 @@ pub fn references_by_other_collation(rollup: &Rollup, child: Oid, parent: Oid) -
             let mut pairs = key.referenced_names().into_iter().zip(key.column_names());
             key.referenced == child && pairs.all(|pair| rollup.key.contains(&pair))
         })
-}
-
-/// Returns the COLLATE clause, unless the type has no collation.
-pub fn collate(collation: Oid) -> String {
-    if collation == pg_sys::InvalidOid {
-        return String::new();
-    }
-    let name = query::values::<String>("SELECT $1::regcollation::text", &[collation.into()]);
-    format!(" COLLATE {}", name.concat())
 }

@@ -1,6 +1,7 @@
 //! Looks up the operators that compare a type: those of its default btree operator class.
 
 use crate::pg::catalog::quote_ident;
+use crate::pg::query;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys;
 use std::ffi::{CStr, CString};
@@ -111,4 +112,13 @@ pub fn is_hashable(type_oid: pg_sys::Oid) -> bool {
     unsafe {
         (*pg_sys::lookup_type_cache(type_oid, flags)).hash_extended_proc != pg_sys::InvalidOid
     }
+}
+
+/// Returns the COLLATE clause, unless the type has no collation.
+pub fn collate(collation: pg_sys::Oid) -> String {
+    if collation == pg_sys::InvalidOid {
+        return String::new();
+    }
+    let name = query::values::<String>("SELECT $1::regcollation::text", &[collation.into()]);
+    format!(" COLLATE {}", name.concat())
 }

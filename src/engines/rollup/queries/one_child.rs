@@ -8,9 +8,9 @@
 
 use super::group::{Group, each};
 use super::rollup_sql::{Method, RollupSql};
-use crate::engines::rollup::collations::collate;
 use crate::engines::rollup::spec::RollupKind;
 use crate::engines::rollup::write::extreme::Extreme;
+use crate::pg::catalog::operators::collate;
 use crate::pg::catalog::{Column, quote_ident};
 use pgrx::pg_sys;
 
