@@ -238,6 +238,11 @@ fn the_work_of_rollups_grows_no_faster_than_the_data() {
 }
 
 #[test]
+fn the_work_of_recounts_does_not_depend_on_a_misleading_estimate() {
+    check("estimates", Statistics::Missing);
+}
+
+#[test]
 fn the_work_of_rules_and_pairs_grows_no_faster_than_the_data() {
     check("input", Statistics::Missing);
 }

@@ -84,6 +84,7 @@ use self::spec::{Rollup, RollupKind};
 use crate::error::{self, required, rollup as errors};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog;
+use crate::pg::context::with_settings;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::rows::moved_rows;
 use crate::pg::trees::expression::Expression;
@@ -299,10 +300,12 @@ fn verify_counters(
     let mut all = Vec::new();
     inspect::each_counted(parent.map(Regclass::oid), |group| {
         let differences = group.differences();
-        all.extend(query::rows(&differences, &[], |row| {
-            let key = row.value::<String>(1);
-            let counter = row.value::<String>(2);
-            (group.parent.clone(), key, counter, row.get(3), row.get(4))
+        all.extend(with_settings(&group.recount_settings(None), || {
+            query::rows(&differences, &[], |row| {
+                let key = row.value::<String>(1);
+                let counter = row.value::<String>(2);
+                (group.parent.clone(), key, counter, row.get(3), row.get(4))
+            })
         }));
     });
     TableIterator::new(all)
@@ -315,7 +318,8 @@ pub fn count_differences(parent: pg_sys::Oid, range: Option<&str>) -> usize {
     let mut count = 0;
     let is_exact = |_: &_, rollup: &_| !repair::imports::may_hold_imports(rollup);
     inspect::each_counted_if(inspect::of_caller(Some(parent)), is_exact, |group| {
-        count += query::value::<i64>(&group.count_wrong(range), &[]).unwrap_or(0) as usize;
+        let wrong = || query::value::<i64>(&group.count_wrong(range), &[]);
+        count += with_settings(&group.recount_settings(range), wrong).unwrap_or(0) as usize;
     });
     count
 }

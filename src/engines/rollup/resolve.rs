@@ -121,13 +121,18 @@ fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
     let table = child.oid();
     let own = rollups.iter().copied().cloned().collect::<Vec<_>>();
     let compares_alike = keys.iter().all(|key| comparison(key).types.is_some());
-    let has_key_index = move || {
-        let has = |one| Indexes::of(one, &catalog::open(table)).has_whole_key();
-        compares_alike && Snapshot::Latest.run(|| own.iter().all(has))
+    let mut unfiltered = own.clone();
+    unfiltered.iter_mut().for_each(|one| one.filter = None);
+    let has_index = |rollups: Vec<Rollup>| {
+        Box::new(move || {
+            let has = |one| Indexes::of(one, &catalog::open(table)).has_whole_key();
+            compares_alike && Snapshot::Latest.run(|| rollups.iter().all(has))
+        })
     };
 
     Group {
-        find_key_index: Box::new(has_key_index),
+        find_key_index: has_index(own),
+        find_unfiltered_index: has_index(unfiltered),
         key_index: OnceCell::new(),
         parent_oid: parent.oid(),
         child_oid: child.oid(),

@@ -56,7 +56,12 @@ pub fn correct(
     range: Option<&str>,
     at_most: Option<i64>,
 ) -> i64 {
-    let lock = Statement::new(group.lock_wrong(range), &[pg_sys::INT8OID]).unpinned();
+    let prepare = |sql, parameter| {
+        Statement::new(sql, &[parameter])
+            .unpinned()
+            .planned_under(group.recount_settings(range))
+    };
+    let lock = prepare(group.lock_wrong(range), pg_sys::INT8OID);
     let mut places: Option<Vec<String>> = None;
     connection.for_each(&lock, &[at_most.into()], |row| places = row.get(1));
     let Some(places) = places else {
@@ -64,9 +69,16 @@ pub fn correct(
     };
     let correct = group.correct_at(range);
     let places = [places.into()];
+    if !group.uses_lookups(range) {
+        let correct = prepare(correct, pg_sys::TEXTARRAYOID);
+        return group.update_parents(connection, &correct, &places) as i64;
+    }
+
     // Plan the UPDATE with the actual array of `ctid`s, so that the planner knows how many rows
     // there are.
-    group.update_parents(connection, Unpinned(&correct), &places) as i64
+    with_settings(&group.planner_settings(), || {
+        group.update_parents(connection, Unpinned(&correct), &places) as i64
+    })
 }
 
 /// Under REPEATABLE READ, raises 40001 if concurrently committed child rows make the parents that
