@@ -77,7 +77,10 @@ pub fn apply<'a>(
         return Ok(new);
     }
 
+    let is_exempt =
+        |column: &RuledColumn, new: &_| column.is_exempt(table, known.origin, old.as_ref(), new);
     let mut cleaned = Vec::new();
+    let mut invalid = Vec::new();
     for column in &known.columns {
         if old
             .as_ref()
@@ -88,28 +91,30 @@ pub fn apply<'a>(
 
         match column.rule.validate(column.field, &new) {
             Ok(None) => {}
-            _ if column.is_exempt(table, known.origin, old.as_ref(), &new) => {}
+            Ok(Some(_)) if is_exempt(column, &new) => {}
             Ok(Some(text)) => {
                 // PostgreSQL does not check a trigger's value against the column's length and
                 // domain, but the type's input function does.
                 let value = column_value::parse(&text, &column.definition);
                 cleaned.push((column.field.stored, Some(value)));
             }
-            Err(requirement) => {
-                return Err(Refusal {
-                    report: error::input::refused(
-                        &column.name,
-                        &catalog::qualified_name(table),
-                        &requirement,
-                    ),
-                    constraint: format!("{}_{}_check", table.name(), column.name),
-                    column: column.name.clone(),
-                });
-            }
+            Err(requirement) => invalid.push((column, requirement)),
         }
     }
-
     new.replace(&cleaned);
+
+    // Invalid values come last, because normalizing a key column can change the row with which an
+    // upsert conflicts.
+    for (column, requirement) in invalid {
+        if !is_exempt(column, &new) {
+            let table_name = catalog::qualified_name(table);
+            return Err(Refusal {
+                report: error::input::refused(&column.name, &table_name, &requirement),
+                constraint: format!("{}_{}_check", table.name(), column.name),
+                column: column.name.clone(),
+            });
+        }
+    }
     Ok(new)
 }
 

@@ -3,9 +3,9 @@
 //!
 //! Row triggers use [`row`], and statement triggers [`changed_rows`] or [`sent_rows`].
 //! [`transition_tables`], [`row_set`] and [`argument_rows`] make rows readable in SQL.
-//! [`moved_rows`], [`partition_move`], [`referential_action`], [`reused_key`] and [`upsert`] detect
-//! situations that PostgreSQL does not report to a trigger. Most other files convert or measure
-//! values.
+//! [`moved_rows`], [`partition_move`], [`referential_action`], [`reused_key`], [`unique_conflict`]
+//! and [`upsert`] detect situations that PostgreSQL does not report to a trigger. Most other files
+//! convert or measure values.
 
 pub mod argument_rows;
 pub mod array;
@@ -28,6 +28,7 @@ pub mod spool;
 pub mod stored_jsonb;
 pub mod transition_tables;
 pub mod typed_datum;
+pub mod unique_conflict;
 pub mod upsert;
 pub mod value;
 pub(super) mod varlena_bytes;

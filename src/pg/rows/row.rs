@@ -15,8 +15,8 @@ pub struct StoredColumn {
 }
 
 pub struct TriggerTuple<'a> {
-    tuple: pg_sys::HeapTuple,
-    relation: &'a pg_sys::RelationData,
+    pub(super) tuple: pg_sys::HeapTuple,
+    pub(super) relation: &'a pg_sys::RelationData,
 }
 
 impl<'a> TriggerTuple<'a> {

@@ -1,0 +1,109 @@
+//! Finds the stored rows with which a BEFORE INSERT trigger's new row will conflict.
+//!
+//! The unique indexes are searched directly, as `ExecCheckIndexConstraints` does, but under the
+//! active snapshot and without waiting for other writers. A query could not always use them: under
+//! row-level security, PostgreSQL does not search `(org_id, lower(email))` by its second column,
+//! because `lower` is not leakproof.
+
+use super::row::TriggerTuple;
+use pgrx::{PgRelation, pg_sys};
+use std::ptr::null_mut;
+
+const MAX_KEYS: usize = pg_sys::INDEX_MAX_KEYS as usize;
+
+/// Returns the `ctid` of the conflicting row in each valid, non-deferrable unique index that begins
+/// with a plain column. This ignores privileges and row-level security. Raises the errors of the
+/// indexes' expressions, which run as the current user.
+pub fn find(new: &TriggerTuple) -> Vec<pg_sys::ItemPointerData> {
+    let table = std::ptr::from_ref(new.relation).cast_mut();
+    // SAFETY: the trigger's table is open, and the new row has its descriptor. The executor state
+    // owns the slots and the memory of the searches. After an ERROR, the abort releases their pins.
+    unsafe {
+        let state = pg_sys::CreateExecutorState();
+        let caller = pg_sys::MemoryContextSwitchTo((*state).es_query_cxt);
+        let kind = &raw const pg_sys::TTSOpsHeapTuple;
+        let slot = pg_sys::ExecInitExtraTupleSlot(state, (*table).rd_att, kind);
+        let context = pg_sys::MakePerTupleExprContext(state);
+        (*context).ecxt_scantuple = pg_sys::ExecStoreHeapTuple(new.tuple, slot, false);
+
+        // The INSERT holds this lock on each index already.
+        let found = PgRelation::from_pg(table)
+            .indices(pg_sys::RowExclusiveLock as _)
+            .filter_map(|index| search(table, index.as_ptr(), state))
+            .collect();
+
+        pg_sys::MemoryContextSwitchTo(caller);
+        pg_sys::ExecResetTupleTable((*state).es_tupleTable, false);
+        pg_sys::FreeExecutorState(state);
+        found
+    }
+}
+
+/// # Safety
+/// `index` is an open index of `table`. The scan tuple of the per-tuple context of `state` is a row
+/// of that table. There is an active snapshot.
+unsafe fn search(
+    table: pg_sys::Relation,
+    index: pg_sys::Relation,
+    state: *mut pg_sys::EState,
+) -> Option<pg_sys::ItemPointerData> {
+    // SAFETY: the calls and the scan keys are those of ExecCheckIndexConstraints and
+    // check_exclusion_or_unique_constraint. An index has at most INDEX_MAX_KEYS columns, and
+    // BuildSpeculativeIndexInfo gives a unique one an operator for each key column.
+    unsafe {
+        let form = &*(*index).rd_index;
+        let is_arbiter = form.indisunique && form.indimmediate && form.indisvalid;
+        if !is_arbiter || *form.indkey.values.as_ptr() == 0 {
+            return None;
+        }
+
+        let info = pg_sys::BuildIndexInfo(index);
+        let context = (*state).es_per_tuple_exprcontext;
+        let predicate = pg_sys::ExecPrepareQual((*info).ii_Predicate, state);
+        if !pg_sys::ExecQual(predicate, context) {
+            return None;
+        }
+
+        let mut values = [pg_sys::Datum::null(); MAX_KEYS];
+        let mut nulls = [false; MAX_KEYS];
+        let row = (*context).ecxt_scantuple;
+        pg_sys::FormIndexDatum(info, row, state, values.as_mut_ptr(), nulls.as_mut_ptr());
+        let count = (*info).ii_NumIndexKeyAttrs;
+        if !form.indnullsnotdistinct && nulls[..count as usize].contains(&true) {
+            return None;
+        }
+
+        pg_sys::BuildSpeculativeIndexInfo(index, info);
+        let mut keys = vec![pg_sys::ScanKeyData::default(); count as usize];
+        for (i, key) in keys.iter_mut().enumerate() {
+            let null_search = pg_sys::SK_ISNULL | pg_sys::SK_SEARCHNULL;
+            pg_sys::ScanKeyEntryInitialize(
+                key,
+                if nulls[i] { null_search as i32 } else { 0 },
+                i as i16 + 1,
+                *(*info).ii_UniqueStrats.add(i),
+                pg_sys::InvalidOid,
+                *(*index).rd_indcollation.add(i),
+                *(*info).ii_UniqueProcs.add(i),
+                values[i],
+            );
+        }
+
+        let stored = pg_sys::table_slot_create(table, &raw mut (*state).es_tupleTable);
+        let scan = pg_sys::index_beginscan(
+            table,
+            index,
+            pg_sys::GetActiveSnapshot(),
+            #[cfg(feature = "pg18")]
+            null_mut(),
+            count,
+            0,
+        );
+        pg_sys::index_rescan(scan, keys.as_mut_ptr(), count, null_mut(), 0);
+        let forward = pg_sys::ScanDirection::ForwardScanDirection;
+        // The GiST index of a key WITHOUT OVERLAPS can return a row that only may be equal.
+        let is_found = pg_sys::index_getnext_slot(scan, forward, stored) && !(*scan).xs_recheck;
+        pg_sys::index_endscan(scan);
+        is_found.then(|| (*stored).tts_tid)
+    }
+}
