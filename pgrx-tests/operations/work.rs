@@ -76,11 +76,8 @@ fn processed_rows(plan: &str) -> f64 {
     for line in plan.lines() {
         if let Some(returned) = number_after(line, "(actual rows=") {
             loops = number_after(line, " loops=").expect("the loops of a node");
-            // Memoize only passes rows on, and the planner adds it above some size.
-            if !line.contains("Memoize") {
-                // The rows are a rounded average, so a loop without any counts as one.
-                rows += loops * returned.max(1.0);
-            }
+            // The rows are a rounded average, so a loop without any counts as one.
+            rows += loops * returned.max(1.0);
         } else if line.trim_start().starts_with("Rows Removed by") {
             rows += loops * number_after(line, ": ").expect("the removed rows");
         }

@@ -47,7 +47,9 @@ fn in_parallel<T>(work: impl FnOnce() -> T) -> T {
         [true] => (c"parallel_tuple_cost", "0"),
         _ => (c"max_parallel_workers_per_gather", "0"),
     };
-    with_settings(&[workers, (c"work_mem", "64MB")], work)
+    // Each entry is looked up once, so Memoize would only fill `work_mem` with copies.
+    let no_memoize = (c"enable_memoize", "off");
+    with_settings(&[workers, no_memoize, (c"work_mem", "64MB")], work)
 }
 
 /// The seals whose entry was found: for each chain, a bit for each sequence number.
