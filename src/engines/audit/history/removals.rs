@@ -10,7 +10,7 @@ use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::reading::key::RowKey;
 use crate::engines::audit::reading::timeline::RemovalExtent;
 use crate::engines::audit::recording::bounds;
-use crate::pg::catalog::{self, Column, quote_ident};
+use crate::pg::catalog::{self, Column, operators, quote_ident};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Snapshot, Statement};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
@@ -126,13 +126,12 @@ fn bounds_query(reader: &HistoryReader, (extent, version): &Area) -> Statement {
 
     let columns = &reader.timeline.columns;
     let describe = |column: &Column| {
-        let collate = "SELECT 'COLLATE ' || nullif($1, 0)::regcollation";
-        let collate = query::values::<String>(collate, &[column.collation.into()]).concat();
+        let collate = operators::collate(column.collation);
         let type_name = catalog::type_name(column.type_oid, column.type_mod);
         let former = columns.name(column.name.clone(), columns.present(), *version);
         let [name, former] =
             [&column.name, former.as_ref().unwrap_or(&column.name)].map(|name| quote_ident(name));
-        (format!("{name} {type_name} {collate}"), former)
+        (format!("{name} {type_name}{collate}"), former)
     };
     let (definitions, names): (Vec<_>, Vec<_>) = reader.key.columns.iter().map(describe).unzip();
 
