@@ -206,6 +206,11 @@ pub const SAFE_SEARCH_PATH: (&CStr, &str) = (c"search_path", "pg_catalog, pg_tem
 /// Makes the planner read a page of rows from an index in order, even if it expects few rows.
 pub const IN_INDEX_ORDER: &[Setting] = &[(c"enable_sort", "off")];
 
+/// The planner setting for a join of two large sets, such as all posts and their likes. If the
+/// planner expects a filter to pass one row, as after a bulk UPDATE of the filtered column, it would
+/// otherwise compare each row of one side with each row of the other.
+pub const NO_NESTED_LOOP: Setting = (c"enable_nestloop", "off");
+
 /// Runs `work` so that CREATE makes ordinary objects and not members of the extension, also in a
 /// script of the extension.
 ///

@@ -7,7 +7,7 @@
 
 use super::collations::{self, references_by_other_collation};
 use super::queries::child_query::{ChildScan, Comparison};
-use super::queries::group::{Group, KeyColumns, ParentIdentityColumn};
+use super::queries::group::{Group, KeyColumns, LazyCheck, ParentIdentityColumn};
 use super::queries::rollup_sql::{Method, RollupSql};
 use super::setup::indexes::{self, Indexes};
 use super::spec::{Rollup, RollupKind, Rollups, Sort};
@@ -23,7 +23,6 @@ use crate::pg::query::Snapshot;
 use crate::pg::trees::expression::{Expression, with_explicit_casts};
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
-use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
 pub const INTEGERS: [Oid; 3] = [pg_sys::INT2OID, pg_sys::INT4OID, pg_sys::INT8OID];
@@ -124,16 +123,15 @@ fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
     let mut unfiltered = own.clone();
     unfiltered.iter_mut().for_each(|one| one.filter = None);
     let has_index = |rollups: Vec<Rollup>| {
-        Box::new(move || {
+        LazyCheck::new(move || {
             let has = |one| Indexes::of(one, &catalog::open(table)).has_whole_key();
             compares_alike && Snapshot::Latest.run(|| rollups.iter().all(has))
         })
     };
 
     Group {
-        find_key_index: has_index(own),
-        find_unfiltered_index: has_index(unfiltered),
-        key_index: OnceCell::new(),
+        key_index: has_index(own),
+        unfiltered_index: has_index(unfiltered),
         parent_oid: parent.oid(),
         child_oid: child.oid(),
         parent: qualified_name(&parent),
@@ -295,14 +293,28 @@ fn resolve_rollup(
 
     let indexes = (!adds).then(|| Indexes::of(rollup, child));
     let fit = |order: &[Sort]| indexes.as_ref()?.fit(order);
-    let siblings = ChildScan {
-        table: &qualified_name(child),
-        key: &keys.iter().map(comparison).collect::<Vec<_>>(),
-        condition: condition.as_deref(),
-        is_indexed: indexes.as_ref().is_some_and(Indexes::has_key),
-    };
     let scan = order.iter().map(|key| key.reversed_if(is_reversed));
     let scan = indexes::varying(scan, rollup, child);
+    let children = |condition: Option<&str>| {
+        let siblings = ChildScan {
+            table: &qualified_name(child),
+            key: &keys.iter().map(comparison).collect::<Vec<_>>(),
+            condition,
+            is_indexed: indexes.as_ref().is_some_and(Indexes::has_key),
+        };
+        if kind.selects_one_row() {
+            siblings.first(&scan, fit(&scan))
+        } else {
+            siblings.all()
+        }
+    };
+    let needs_filter = kind.selects_one_row() && indexes.as_ref().is_some_and(Indexes::uses_filter);
+    let children_by_key = match &condition {
+        Some(condition) if rollup.filter.is_some() && !needs_filter => {
+            Some(children(Some(&format!("COALESCE({condition}, false)"))).sql)
+        }
+        _ => None,
+    };
 
     let distinct = |equals: String| {
         let same = Comparison {
@@ -352,11 +364,8 @@ fn resolve_rollup(
             | RollupKind::First
             | RollupKind::Last => Method::Reread,
         },
-        children: if kind.selects_one_row() {
-            siblings.first(&scan, fit(&scan))
-        } else {
-            siblings.all()
-        },
+        children: children(condition.as_deref()),
+        children_by_key,
         filter: rollup.filter.clone(),
         condition,
         order: if scan.is_empty() {

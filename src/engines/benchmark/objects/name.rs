@@ -260,7 +260,7 @@ impl BenchmarkName {
         if !self.consent().is_some_and(combines_rows) {
             return work();
         }
-        pg::context::with_settings(&[(c"enable_nestloop", "off"), (c"jit", "off")], work)
+        pg::context::with_settings(&[pg::context::NO_NESTED_LOOP, (c"jit", "off")], work)
     }
 
     /// Describes the one row that has all of a person's data, if the benchmark still has the form

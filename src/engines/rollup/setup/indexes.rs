@@ -33,6 +33,8 @@ struct Index {
     /// True if the index certainly returns the rollup's rows in the order of `columns`. False if,
     /// for example, it has another collation, or the filter is not known to imply its predicate.
     is_certain: bool,
+    /// True if the index is partial, or has a column that was removed from `columns`.
+    uses_filter: bool,
 }
 
 /// The child table's valid indexes, except partial ones whose predicate does not match the rollup's
@@ -92,6 +94,7 @@ impl<'a> Indexes<'a> {
             // AND term of its predicate is in the filter, or is IS NOT NULL on a key column.
             let is_implied = conjuncts(&predicate).iter().all(|one| known.contains(one));
 
+            let width = names.len();
             let columns = names.into_iter().zip(options).map(|(name, option)| Sort {
                 expression: name,
                 descending: option & 1 != 0,
@@ -104,6 +107,7 @@ impl<'a> Indexes<'a> {
             let mut collations = zip(row.required::<Vec<i16>>(5), row.required::<Vec<Oid>>(6));
             let sorts_plainly = row.required(4) && collations.all(keeps_collation);
             let index = Index {
+                uses_filter: !predicate.is_empty() || columns.len() - skipped < width,
                 columns: columns.split_off(skipped),
                 is_certain: is_implied && skipped == 0 && sorts_plainly,
             };
@@ -132,6 +136,15 @@ impl<'a> Indexes<'a> {
         self.usable
             .iter()
             .any(|one| one.is_certain && one.fit(&key, &[]).is_some())
+    }
+
+    /// Returns true if an index on the whole key also narrows the search by the rollup's filter, as
+    /// `(post_id, score) WHERE visible` and `(post_id, visible, score)` do.
+    pub fn uses_filter(&self) -> bool {
+        let key = key(self.rollup);
+        self.usable
+            .iter()
+            .any(|one| one.uses_filter && one.fit(&key, &[]).is_some())
     }
 
     /// Chooses among the indexes that have the key followed by at least the first sort key of
