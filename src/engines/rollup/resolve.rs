@@ -279,10 +279,13 @@ fn resolve_rollup(
         kind,
         RollupKind::Distinct | RollupKind::Min | RollupKind::Max
     );
-    let conditions = rollup.filter.iter().map(|filter| format!("({filter})"));
-    let conditions = conditions.chain(skips_null.then(|| format!("{value} IS DISTINCT FROM NULL")));
+    let condition_of = |filter: Option<String>| {
+        let not_null = skips_null.then(|| format!("{value} IS DISTINCT FROM NULL"));
+        let conditions = filter.into_iter().chain(not_null);
+        conditions.reduce(|all, one| format!("{all} AND {one}"))
+    };
+    let condition = condition_of(rollup.filter.as_ref().map(|filter| format!("({filter})")));
     let is_reversed = matches!(kind, RollupKind::Max | RollupKind::Last);
-    let condition = conditions.reduce(|all, one| format!("{all} AND {one}"));
 
     // Adding each write's difference requires an exact stored value. A rollup that is not validated
     // yet may be wrong, and a sum in a column with too few decimal places is rounded. Both are
@@ -309,9 +312,10 @@ fn resolve_rollup(
         }
     };
     let needs_filter = kind.selects_one_row() && indexes.as_ref().is_some_and(Indexes::uses_filter);
-    let children_by_key = match &condition {
-        Some(condition) if rollup.filter.is_some() && !needs_filter => {
-            Some(children(Some(&format!("COALESCE({condition}, false)"))).sql)
+    let children_by_key = match &rollup.filter {
+        Some(filter) if !needs_filter => {
+            let condition = condition_of(Some(format!("COALESCE(({filter}), false)")));
+            Some(children(condition.as_deref()).sql)
         }
         _ => None,
     };
