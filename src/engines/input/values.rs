@@ -79,7 +79,7 @@ pub fn apply<'a>(
 
     let is_exempt =
         |column: &RuledColumn, new: &_| column.is_exempt(table, known.origin, old.as_ref(), new);
-    let mut cleaned = Vec::new();
+    let mut unnormalized = Vec::new();
     let mut invalid = Vec::new();
     for column in &known.columns {
         if old
@@ -91,20 +91,28 @@ pub fn apply<'a>(
 
         match column.rule.validate(column.field, &new) {
             Ok(None) => {}
-            Ok(Some(_)) if is_exempt(column, &new) => {}
-            Ok(Some(text)) => {
-                // PostgreSQL does not check a trigger's value against the column's length and
-                // domain, but the type's input function does.
-                let value = column_value::parse(&text, &column.definition);
-                cleaned.push((column.field.stored, Some(value)));
-            }
+            Ok(Some(text)) => unnormalized.push((column, text)),
             Err(requirement) => invalid.push((column, requirement)),
         }
     }
-    new.replace(&cleaned);
 
-    // Invalid values come last, because normalizing a key column can change the row with which an
-    // upsert conflicts.
+    // Normalizing a key column can change the row with which an upsert conflicts. So the remaining
+    // exemptions are checked again after each change, and those of invalid values last.
+    loop {
+        // PostgreSQL does not check a trigger's value against the column's length and domain, but
+        // the type's input function does.
+        let cleaned: Vec<_> = unnormalized
+            .extract_if(.., |(column, _)| !is_exempt(column, &new))
+            .map(|(column, text)| {
+                let value = column_value::parse(&text, &column.definition);
+                (column.field.stored, Some(value))
+            })
+            .collect();
+        if cleaned.is_empty() {
+            break;
+        }
+        new.replace(&cleaned);
+    }
     for (column, requirement) in invalid {
         if !is_exempt(column, &new) {
             let table_name = catalog::qualified_name(table);

@@ -6,8 +6,18 @@
 //! because `lower` is not leakproof.
 
 use super::row::TriggerTuple;
+use pgrx::pg_sys::ffi::pg_guard_ffi_boundary;
 use pgrx::{PgRelation, pg_sys};
 use std::ptr::null_mut;
+
+unsafe extern "C-unwind" {
+    fn ExecComputeStoredGenerated(
+        target: *mut pg_sys::ResultRelInfo,
+        state: *mut pg_sys::EState,
+        row: *mut pg_sys::TupleTableSlot,
+        command: pg_sys::CmdType::Type,
+    );
+}
 
 const MAX_KEYS: usize = pg_sys::INDEX_MAX_KEYS as usize;
 
@@ -18,6 +28,7 @@ pub fn find(new: &TriggerTuple) -> Vec<pg_sys::ItemPointerData> {
     let table = std::ptr::from_ref(new.relation).cast_mut();
     // SAFETY: the trigger's table is open, and the new row has its descriptor. The executor state
     // owns the slots and the memory of the searches. After an ERROR, the abort releases their pins.
+    // For an INSERT, ExecComputeStoredGenerated needs no range table. It stores a copy in the slot.
     unsafe {
         let state = pg_sys::CreateExecutorState();
         let caller = pg_sys::MemoryContextSwitchTo((*state).es_query_cxt);
@@ -25,6 +36,16 @@ pub fn find(new: &TriggerTuple) -> Vec<pg_sys::ItemPointerData> {
         let slot = pg_sys::ExecInitExtraTupleSlot(state, (*table).rd_att, kind);
         let context = pg_sys::MakePerTupleExprContext(state);
         (*context).ecxt_scantuple = pg_sys::ExecStoreHeapTuple(new.tuple, slot, false);
+
+        // An index can have generated columns, which are still NULL in a BEFORE trigger.
+        let constraints = (*(*table).rd_att).constr.as_ref();
+        if constraints.is_some_and(|constraints| constraints.has_generated_stored) {
+            let mut target = pg_sys::ResultRelInfo::default();
+            pg_sys::InitResultRelInfo(&mut target, table, 0, null_mut(), 0);
+            pg_guard_ffi_boundary(|| {
+                ExecComputeStoredGenerated(&mut target, state, slot, pg_sys::CmdType::CMD_INSERT)
+            });
+        }
 
         // The INSERT holds this lock on each index already.
         let found = PgRelation::from_pg(table)
@@ -52,8 +73,10 @@ unsafe fn search(
     // BuildSpeculativeIndexInfo gives a unique one an operator for each key column.
     unsafe {
         let form = &*(*index).rd_index;
-        let is_arbiter = form.indisunique && form.indimmediate && form.indisvalid;
-        if !is_arbiter || *form.indkey.values.as_ptr() == 0 {
+        // A key WITHOUT OVERLAPS is an exclusion constraint, which DO UPDATE does not support.
+        let is_unique = form.indisunique && !form.indisexclusion;
+        if !(is_unique && form.indimmediate && form.indisvalid) || *form.indkey.values.as_ptr() == 0
+        {
             return None;
         }
 
@@ -101,8 +124,7 @@ unsafe fn search(
         );
         pg_sys::index_rescan(scan, keys.as_mut_ptr(), count, null_mut(), 0);
         let forward = pg_sys::ScanDirection::ForwardScanDirection;
-        // The GiST index of a key WITHOUT OVERLAPS can return a row that only may be equal.
-        let is_found = pg_sys::index_getnext_slot(scan, forward, stored) && !(*scan).xs_recheck;
+        let is_found = pg_sys::index_getnext_slot(scan, forward, stored);
         pg_sys::index_endscan(scan);
         is_found.then(|| (*stored).tts_tid)
     }
