@@ -247,6 +247,13 @@ INSERT INTO guild.notes VALUES (1, 1, 'Member 1', 1);
 UPDATE guild.members SET name = NULL, deleted_at = now() WHERE id = 1;
 UPDATE guild.notes SET signature = NULL;
 
+-- An answer for one of two keys, which stores the other key's default as unanswered.
+CREATE TABLE guild.gifts (id int PRIMARY KEY, giver_id int REFERENCES guild.members ON DELETE SET NULL,
+    taker_id int REFERENCES guild.members ON DELETE SET NULL);
+SELECT community_core.audit_tables(schema => 'guild');
+SELECT community_core.declare_rows('guild.gifts', 'giver_id', 'shared');
+INSERT INTO guild.gifts VALUES (1, 2, 3);
+
 -- A dropped personal column.
 ALTER TABLE guild.notes ADD ip inet;
 UPDATE guild.notes SET ip = '192.0.2.1';
@@ -278,6 +285,7 @@ BEGIN
     ASSERT EXISTS (SELECT FROM community_state.daily_check WHERE name = 'analyze_log'), 'no run of analyze_log is stored';
     ASSERT EXISTS (TABLE community_state.waiting_erasure), 'no waiting erasure is stored';
     ASSERT EXISTS (SELECT FROM community_state.waiting_erasure WHERE is_mark), 'no marked person is stored';
+    ASSERT EXISTS (SELECT FROM community_state.rule WHERE argument ~ 'unanswered'), 'no unanswered key is stored';
     ASSERT EXISTS (TABLE guild.average_fee) AND EXISTS (TABLE guild.guest_ages), 'a benchmark of the guild is empty';
     ASSERT EXISTS (SELECT FROM community_core.status() WHERE check_name = 'rollup_doubt'), 'no doubt is stored';
     ASSERT to_regclass('library_audit.audit_log_seal_hashtext_idx') IS NOT NULL, 'no log has B-trees on its owners';
