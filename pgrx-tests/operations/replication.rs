@@ -228,6 +228,9 @@ fn a_logical_copy_of_a_log_goes_by_the_notes_that_arrive() {
     assert_eq!(sqlstate(copy.batch_execute(&past)), "55000");
     assert_eq!(texts(&mut copy, terms), ["an inquiry", "5 years"]);
     assert_eq!(sqlstate(copy.batch_execute(keep)), "55000");
+    let pruned = copy.batch_execute("SELECT cut_audit_batch('audit_log')");
+    let refusal = format!("{pruned:?}");
+    assert!(refusal.contains("on the publisher"), "{refusal}");
 
     run(&mut copy, "DROP SUBSCRIPTION everything");
     assert_eq!(

@@ -142,6 +142,9 @@ errors! {
     unsealed_gap(table: &str, detail: &str, reason: &str) ERRCODE_WARNING,
         "the recording of {table} has a gap ({detail}), and no note of it could be sealed: {reason}",
         "Correct that cause, then describe the gap with community_core.seal_audit_note.";
+    cut_on_replica(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot prune audit log {log}, because it is a logical replica",
+        "Run the call on the publisher.";
     cut_without_keep(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot prune audit log {log}: no retention period (option \"keep\") is set",
         "Set a retention period, as in community_core.set_option({log}, 'keep', '7 years')." quoting log;

@@ -111,13 +111,14 @@ fn allowed_cutoff(
     shape: &LogShape,
     before: Option<TimestampWithTimeZone>,
 ) -> TimestampWithTimeZone {
+    if seal::is_replica(log) {
+        error::raise(error::audit::cut_on_replica(&log.name()));
+    }
     let terms = &shape.pruning.terms;
     if let Some(reason) = &terms.hold {
         error::raise(error::audit::cut_on_hold(&log.name(), reason));
     }
-    let (Some(keep), Some(microseconds), false) =
-        (&terms.keep, terms.keep_microseconds, seal::is_replica(log))
-    else {
+    let (Some(keep), Some(microseconds)) = (&terms.keep, terms.keep_microseconds) else {
         error::raise(error::audit::cut_without_keep(&log.name()))
     };
 
