@@ -4,7 +4,10 @@
 SET client_min_messages = error;
 SELECT setseed(0.155);
 CREATE TABLE consents (user_id text, category text DEFAULT 'benchmarks', enabled boolean);
-CREATE TABLE answers (subject text, series text, value integer, observed_at timestamptz DEFAULT clock_timestamp(), team text, level integer);
+-- The clock could give two answers of a person the same microsecond, and then neither is the latest.
+CREATE SEQUENCE ticks;
+CREATE TABLE answers (subject text, series text, value integer, team text, level integer,
+                      observed_at timestamptz DEFAULT now() - interval '1 minute' + nextval('ticks') * interval '1 millisecond');
 CREATE FUNCTION pick(most integer) RETURNS integer LANGUAGE sql RETURN floor(most * random());
 SELECT community_core.create_benchmark('figures', 'TABLE answers', '{team,level}', consent => 'consents',
                                        watch => '{"answers": "subject"}', minimum => 0, maximum => 100);
