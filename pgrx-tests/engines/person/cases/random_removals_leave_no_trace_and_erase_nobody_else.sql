@@ -79,7 +79,8 @@ BEGIN
         WHEN 1 THEN UPDATE users SET name = test.string(who), email = test.string(who) WHERE id = who;
         WHEN 2 THEN
             UPDATE comments SET user_agent = test.string(who) WHERE user_id = who;
-            UPDATE ratings SET signature = test.string(who) WHERE author_id = who;
+            -- A personal column that is overwritten after the seller's removal would count as the seller's.
+            UPDATE ratings SET signature = test.string(who) WHERE author_id = who AND status = 'shown';
             UPDATE pages SET body = 'edit ' || step WHERE user_id = other;
         WHEN 3, 4 THEN
             DELETE FROM diaries WHERE random() < 0.5;
