@@ -62,7 +62,10 @@ CREATE FUNCTION deep.verify(target oid) RETURNS void LANGUAGE sql SET search_pat
     FROM deep.tables t JOIN pg_class c ON c.oid = t.id
     WHERE t.id = target AND NOT pg_is_other_temp_schema(c.relnamespace)
       AND EXISTS (SELECT FROM pg_constraint WHERE conrelid = target AND contype = 'p')
-      AND EXISTS (SELECT FROM pg_trigger WHERE tgrelid = target AND tgfoid = 'community_core.audit_record'::regproc);
+      AND EXISTS (SELECT FROM pg_trigger WHERE tgrelid = target AND tgfoid = 'community_core.audit_record'::regproc)
+      -- verify_recording refuses a partition of an audited table, and covers it with that table.
+      AND NOT EXISTS (SELECT FROM pg_partition_ancestors(target) JOIN pg_trigger ON tgrelid = relid
+                      WHERE relid <> target AND tgfoid = 'community_core.audit_record'::regproc);
 $$;
 
 CREATE FUNCTION deep.follow() RETURNS event_trigger LANGUAGE plpgsql SECURITY DEFINER
