@@ -34,7 +34,7 @@ struct TableRules {
 
 impl Cacheable for TableRules {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
-        table == self.oid
+        table == self.oid || table == self.origin
     }
 }
 
@@ -152,7 +152,7 @@ impl RuledColumn {
                 }
                 None => self
                     .stored
-                    .get_or_init(|| StoredValue::of(table, &self.name))
+                    .get_or_init(|| StoredValue::of(table, origin, &self.name))
                     .is_repeated_by(new),
             }
     }

@@ -8,6 +8,7 @@
 use super::row::TriggerTuple;
 use pgrx::pg_sys::ffi::pg_guard_ffi_boundary;
 use pgrx::{PgRelation, pg_sys};
+use std::iter::zip;
 use std::ptr::null_mut;
 
 unsafe extern "C-unwind" {
@@ -70,13 +71,13 @@ unsafe fn search(
 ) -> Option<pg_sys::ItemPointerData> {
     // SAFETY: the calls and the scan keys are those of ExecCheckIndexConstraints and
     // check_exclusion_or_unique_constraint. An index has at most INDEX_MAX_KEYS columns, and
-    // BuildSpeculativeIndexInfo gives a unique one an operator for each key column.
+    // BuildIndexInfo or BuildSpeculativeIndexInfo gives it an operator for each key column. A B-tree
+    // never asks for a recheck. A key WITHOUT OVERLAPS has only plain columns, and its strict
+    // operators match no NULL.
     unsafe {
         let form = &*(*index).rd_index;
-        // A key WITHOUT OVERLAPS is an exclusion constraint, which DO UPDATE does not support.
-        let is_unique = form.indisunique && !form.indisexclusion;
-        if !(is_unique && form.indimmediate && form.indisvalid) || *form.indkey.values.as_ptr() == 0
-        {
+        let columns = form.indkey.values.as_slice(form.indnkeyatts as usize);
+        if !(form.indisunique && form.indimmediate && form.indisvalid) || columns[0] == 0 {
             return None;
         }
 
@@ -96,7 +97,13 @@ unsafe fn search(
             return None;
         }
 
-        pg_sys::BuildSpeculativeIndexInfo(index, info);
+        // A key WITHOUT OVERLAPS is also an exclusion constraint.
+        let (strategies, functions) = if form.indisexclusion {
+            ((*info).ii_ExclusionStrats, (*info).ii_ExclusionProcs)
+        } else {
+            pg_sys::BuildSpeculativeIndexInfo(index, info);
+            ((*info).ii_UniqueStrats, (*info).ii_UniqueProcs)
+        };
         let mut keys = vec![pg_sys::ScanKeyData::default(); count as usize];
         for (i, key) in keys.iter_mut().enumerate() {
             let null_search = pg_sys::SK_ISNULL | pg_sys::SK_SEARCHNULL;
@@ -104,10 +111,10 @@ unsafe fn search(
                 key,
                 if nulls[i] { null_search as i32 } else { 0 },
                 i as i16 + 1,
-                *(*info).ii_UniqueStrats.add(i),
+                *strategies.add(i),
                 pg_sys::InvalidOid,
                 *(*index).rd_indcollation.add(i),
-                *(*info).ii_UniqueProcs.add(i),
+                *functions.add(i),
                 values[i],
             );
         }
@@ -124,7 +131,17 @@ unsafe fn search(
         );
         pg_sys::index_rescan(scan, keys.as_mut_ptr(), count, null_mut(), 0);
         let forward = pg_sys::ScanDirection::ForwardScanDirection;
-        let is_found = pg_sys::index_getnext_slot(scan, forward, stored);
+        // The GiST index of a key WITHOUT OVERLAPS can also return rows that do not match.
+        let matches = |(key, column): (&pg_sys::ScanKeyData, &i16)| {
+            let value = pg_sys::slot_getattr(stored, (*column).into(), &mut false);
+            let function = key.sk_func.fn_oid;
+            pg_sys::OidFunctionCall2Coll(function, key.sk_collation, value, key.sk_argument).value()
+                != 0
+        };
+        let mut is_found = false;
+        while !is_found && pg_sys::index_getnext_slot(scan, forward, stored) {
+            is_found = !(*scan).xs_recheck || zip(&keys, columns).all(matches);
+        }
         pg_sys::index_endscan(scan);
         is_found.then(|| (*stored).tts_tid)
     }
