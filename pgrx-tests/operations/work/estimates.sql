@@ -2,7 +2,7 @@
 -- `tasks` has an index on the filtered column, `flags` has no index, and all `pings` have one parent.
 CREATE TABLE lists (id int PRIMARY KEY, tasks int DEFAULT 0, flags int DEFAULT 0, spare int DEFAULT 0);
 CREATE TABLE tasks (list_id int, state text, size int DEFAULT 1);
-CREATE TABLE peaks (id int PRIMARY KEY, largest int, sizes int DEFAULT 0);
+CREATE TABLE peaks (id int PRIMARY KEY, largest int, smallest int, latest int, sizes int DEFAULT 0);
 CREATE INDEX ON tasks (list_id);
 CREATE INDEX ON tasks (state);
 CREATE TABLE flags (list_id int, is_open boolean);
@@ -30,6 +30,8 @@ first: SELECT community_core.create_rollup('hosts', 'pings', 'count(*)', 'pings'
 first: SELECT community_core.create_rollup('lists', 'tasks', 'count(*)', 'tasks', '{list_id}', filter => $$state = 'done'$$, validate => false)
 first: SELECT community_core.create_rollup('lists', 'flags', 'count(*)', 'flags', '{list_id}', filter => 'is_open', validate => false)
 first: SELECT community_core.create_rollup('peaks', 'largest', 'max(size)', 'tasks', '{list_id}', filter => $$state = 'done'$$, validate => false)
+first: SELECT community_core.create_rollup('peaks', 'smallest', 'min(size + 1)', 'tasks', '{list_id}', filter => $$state = 'done'$$, validate => false)
+first: SELECT community_core.create_rollup('peaks', 'latest', 'last(size ORDER BY size)', 'tasks', '{list_id}', filter => $$state = 'done'$$, validate => false)
 first: SELECT community_core.create_rollup('peaks', 'sizes', 'count(DISTINCT size)', 'tasks', '{list_id}', filter => $$state = 'done'$$, validate => false)
 all: CALL community_core.validate_rollups('lists')
 all: CALL community_core.validate_rollups('peaks')

@@ -279,12 +279,21 @@ fn resolve_rollup(
         kind,
         RollupKind::Distinct | RollupKind::Min | RollupKind::Max
     );
-    let condition_of = |filter: Option<String>| {
-        let not_null = skips_null.then(|| format!("{value} IS DISTINCT FROM NULL"));
-        let conditions = filter.into_iter().chain(not_null);
+    // `answer::int` can fail for a row that the filter excludes. AND does not prevent that, because
+    // PostgreSQL evaluates the cheapest term first, and continues after NULL. An index cannot serve
+    // a test inside CASE, so searches through an index on the value are not guarded.
+    let guarded = |test: String, is_indexed: bool| match &rollup.filter {
+        Some(filter) if !is_indexed && indexes::plain_column(&value).is_none() => {
+            format!("CASE WHEN {filter} THEN {test} END")
+        }
+        _ => test,
+    };
+    let condition_of = |filter: Option<String>, is_indexed: bool| {
+        let not_null = || guarded(format!("{value} IS DISTINCT FROM NULL"), is_indexed);
+        let conditions = filter.into_iter().chain(skips_null.then(not_null));
         conditions.reduce(|all, one| format!("{all} AND {one}"))
     };
-    let condition = condition_of(rollup.filter.as_ref().map(|filter| format!("({filter})")));
+    let filter = rollup.filter.as_ref().map(|filter| format!("({filter})"));
     let is_reversed = matches!(kind, RollupKind::Max | RollupKind::Last);
 
     // Adding each write's difference requires an exact stored value. A rollup that is not validated
@@ -298,15 +307,17 @@ fn resolve_rollup(
     let fit = |order: &[Sort]| indexes.as_ref()?.fit(order);
     let scan = order.iter().map(|key| key.reversed_if(is_reversed));
     let scan = indexes::varying(scan, rollup, child);
-    let children = |condition: Option<&str>| {
+    let children = |filter: Option<String>| {
+        let first_fit = kind.selects_one_row().then(|| fit(&scan)).flatten();
+        let condition = condition_of(filter, first_fit.is_some());
         let siblings = ChildScan {
             table: &qualified_name(child),
             key: &keys.iter().map(comparison).collect::<Vec<_>>(),
-            condition,
+            condition: condition.as_deref(),
             is_indexed: indexes.as_ref().is_some_and(Indexes::has_key),
         };
         if kind.selects_one_row() {
-            siblings.first(&scan, fit(&scan))
+            siblings.first(&scan, first_fit)
         } else {
             siblings.all()
         }
@@ -314,8 +325,7 @@ fn resolve_rollup(
     let needs_filter = kind.selects_one_row() && indexes.as_ref().is_some_and(Indexes::uses_filter);
     let children_by_key = match &rollup.filter {
         Some(filter) if !needs_filter => {
-            let condition = condition_of(Some(format!("COALESCE(({filter}), false)")));
-            Some(children(condition.as_deref()).sql)
+            Some(children(Some(format!("COALESCE(({filter}), false)"))).sql)
         }
         _ => None,
     };
@@ -332,10 +342,10 @@ fn resolve_rollup(
         // child table. `x >= v AND x <= v ORDER BY x` steers it to the index on the key and `x`, so
         // use that form if there is such an index.
         let order = indexes::varying([Sort::ascending(value.clone())], rollup, child);
-        let is_indexed = !order.is_empty() && fit(&order).is_some_and(|fit| fit.allows_range);
-        Method::Distinct(match same.range() {
-            Some(range) if is_indexed => format!("{range} ORDER BY {value}"),
-            _ => same.equality(),
+        let fit = fit(&order).filter(|_| !order.is_empty());
+        Method::Distinct(match (same.range(), fit) {
+            (Some(range), Some(fit)) if fit.allows_range => format!("{range} ORDER BY {value}"),
+            (_, fit) => guarded(same.equality(), fit.is_some()),
         })
     };
 
@@ -368,10 +378,10 @@ fn resolve_rollup(
             | RollupKind::First
             | RollupKind::Last => Method::Reread,
         },
-        children: children(condition.as_deref()),
+        children: children(filter.clone()),
         children_by_key,
         filter: rollup.filter.clone(),
-        condition,
+        condition: condition_of(filter, false),
         order: if scan.is_empty() {
             // No sort key distinguishes a parent's children, as in `max(true)`. Use a key column,
             // so that the ORDER BY list is not empty.

@@ -263,7 +263,7 @@ fn key(rollup: &Rollup) -> Vec<String> {
 }
 
 /// Returns the name in `t.name` or `(t.name)`, if it needs no quotes.
-fn plain_column(sql: &str) -> Option<&str> {
+pub fn plain_column(sql: &str) -> Option<&str> {
     let name = sql.trim_matches(['(', ')']).strip_prefix("t.")?;
     let is_plain = name.chars().all(|one| one.is_alphanumeric() || one == '_');
     is_plain.then_some(name)
