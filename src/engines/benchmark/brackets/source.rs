@@ -13,6 +13,7 @@ use crate::error::{self, brackets as errors};
 use crate::pg::context::with_settings;
 use crate::pg::query::{self, Record, Snapshot};
 use crate::pg::rows::array;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::pg::trees::projection;
 use crate::text::template::substitute;
 use pgrx::datum::Uuid;
@@ -158,7 +159,7 @@ impl<'a> SourceBrackets<'a> {
 
         let run = || name.read_many(|| query::for_each(&query.sql(template), &arguments, read));
         let quietly = || with_settings(&[(c"client_min_messages", "error")], run);
-        failure::attempt_to_read(quietly)
+        attempt_unless_locked(quietly)
             .map_err(|_| errors::failing_source(&name.view(), &name.sql("<source>")))
     }
 }

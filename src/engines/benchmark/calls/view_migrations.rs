@@ -7,12 +7,13 @@ use crate::engines::benchmark::changes::report;
 use crate::engines::benchmark::objects::consent;
 use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::objects::triggers;
+use crate::engines::benchmark::over_view::PersonView;
 use crate::engines::benchmark::over_view::plan::WatchPlan;
-use crate::engines::benchmark::over_view::{PersonView, failure};
 use crate::engines::benchmark::setup::{transition, view_checks};
 use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::transaction::savepoint_list::SavepointList;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::pg::transaction::{self, rewrite};
 use crate::pg::{query, writer};
 use pgrx::pg_sys::{Oid, panic::ErrorReport};
@@ -111,6 +112,6 @@ fn objection(name: &BenchmarkName, target: &PersonView) -> Option<ErrorReport> {
         }
     }
 
-    let search = || failure::attempt_to_read(|| target.has_repeated_people());
+    let search = || attempt_unless_locked(|| target.has_repeated_people());
     (name.owner_switch().run(search) == Ok(true)).then(|| target.repeated_people_error())
 }

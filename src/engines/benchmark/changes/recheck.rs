@@ -18,6 +18,7 @@ use crate::pg::limited::in_scratch_memory;
 use crate::pg::query::{self, Record, Snapshot, Statement, Uncached, snapshot};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::advisory_lock::{self, LockTarget};
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::pg::transaction::{rewrite, table_lock};
 use pgrx::pg_sys::{self, Oid};
 use rustc_hash::FxBuildHasher;
@@ -116,7 +117,7 @@ pub fn run(withdrawn: Oid, mut changed: Vec<ChangedId>, time: CheckTime) {
         }
         on_latest_rows(|| checker.partition(&people))
     };
-    let check = || match failure::attempt_to_read(read) {
+    let check = || match attempt_unless_locked(read) {
         Ok((published, others)) => {
             queue::insert(checker.queue, checker.id_type, &published);
             checker.hide(&others);

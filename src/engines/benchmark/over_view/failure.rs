@@ -10,11 +10,8 @@ use super::PersonView;
 use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::error::benchmark as errors;
 use crate::pg::query;
-use crate::pg::transaction::subtransaction::{self, attempt, sql_error_code};
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgLogLevel;
-use pgrx::PgSqlErrorCode::{
-    ERRCODE_LOCK_NOT_AVAILABLE, ERRCODE_T_R_DEADLOCK_DETECTED, ERRCODE_T_R_SERIALIZATION_FAILURE,
-};
 
 /// Inserts the row even if there is one. A running refresh may delete that one without having seen
 /// this transaction's writes.
@@ -23,17 +20,6 @@ const FAILURES: &str = "FROM <withdrawn> WHERE subject IS NULL AND kept = '{NaN}
 
 /// Reads the view as a refresh does, and so raises its error.
 pub const READ_SOURCE: &str = "SELECT count(source) FROM <source> AS source";
-
-/// Runs `work`, and returns the message of its error. An error that a client can resolve by
-/// repeating the transaction says nothing about the view, and is raised.
-pub fn attempt_to_read<T>(work: impl FnOnce() -> T) -> Result<T, String> {
-    attempt(work).map_err(|failure| match sql_error_code(&failure) {
-        ERRCODE_LOCK_NOT_AVAILABLE
-        | ERRCODE_T_R_DEADLOCK_DETECTED
-        | ERRCODE_T_R_SERIALIZATION_FAILURE => failure.rethrow(),
-        _ => subtransaction::message(&failure),
-    })
-}
 
 pub fn hide_benchmark(name: &BenchmarkName) {
     query::execute(&name.sql(HIDE), &[]);
@@ -54,7 +40,7 @@ pub fn run_refresh(name: &BenchmarkName, refresh: impl FnOnce()) -> bool {
         return true;
     }
 
-    let Err(reason) = attempt_to_read(refresh) else {
+    let Err(reason) = attempt_unless_locked(refresh) else {
         return true;
     };
     hide_after_refresh(name, &reason);

@@ -10,7 +10,6 @@ use crate::engines::benchmark::brackets::{self, edges::Edges};
 use crate::engines::benchmark::changes::cooldown;
 use crate::engines::benchmark::objects::name::{BenchmarkName, SOURCE};
 use crate::engines::benchmark::objects::triggers::{self, Watched};
-use crate::engines::benchmark::over_view::failure;
 use crate::error;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{Column, constraints, quote_ident};
@@ -84,7 +83,7 @@ pub fn require_latest_people(name: &BenchmarkName) {
     if !snapshot::is_repeatable_read() {
         return;
     }
-    let read = || failure::attempt_to_read(|| query::value::<String>(&name.sql(CHECKSUM), &[]));
+    let read = || attempt_unless_locked(|| query::value::<String>(&name.sql(CHECKSUM), &[]));
     // `New` makes the transaction's last write visible.
     if name.read_many(|| Snapshot::New.run(|| read() != Snapshot::Latest.run(read))) {
         error::raise(error::benchmark::newer_people(&name.view()));
