@@ -5,70 +5,51 @@
 //! old row to compare with. So it searches unique indexes for a conflicting row with the same value
 //! in the validated column, `phone`.
 
-use crate::pg::catalog::lookup::RelationName;
-use crate::pg::catalog::{self, quote_ident};
-use crate::pg::query::{self, Snapshot, Statement};
+use crate::pg::catalog::{self, lookup};
+use crate::pg::query::{self, Snapshot, Unpinned};
 use crate::pg::rows::row::{StoredColumn, TriggerTuple};
 use crate::pg::rows::unique_conflict;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
-use pgrx::{PgRelation, pg_sys};
+use pgrx::pg_sys::{ItemPointerData, Oid};
 
-/// Compares one validated column of a new row with the stored rows that conflict with it.
-pub struct StoredValue {
-    column: StoredColumn,
-    /// For each table through which the stored row can be read, a query that finds the row with the
-    /// `ctid` $2 if its value is identical to $1.
-    comparisons: Vec<(pg_sys::Oid, Statement)>,
+/// Returns true if `new` conflicts with a stored row of `table` that has the same value in `column`.
+/// The current user must be able to read that row, so the result reveals nothing about hidden rows.
+/// For a partition, it is enough to read it through a partitioned table above, which usually has
+/// the privileges and policies.
+pub fn repeats_stored_value(table: Oid, column: StoredColumn, new: &TriggerTuple) -> bool {
+    let mut sources = [vec![table], lookup::ancestors(table)].concat();
+    sources.retain(|source| catalog::may_select(*source));
+    if sources.is_empty() {
+        return false;
+    }
+
+    // Both steps need one snapshot, because a concurrent UPDATE gives the row another `ctid`.
+    let _snapshot = Snapshot::New.enter();
+    // An index's expression can fail for a value that is not normalized yet. Treat that as "no row
+    // found", so that the value is validated.
+    let rows = attempt_unless_locked(|| unique_conflict::find(new, column)).unwrap_or_default();
+    rows.into_iter().any(|row| {
+        sources.iter().any(|source| {
+            !catalog::is_row_security_active(*source)
+                || attempt_unless_locked(|| is_visible(*source, table, row)) == Ok(true)
+        })
+    })
 }
 
-impl StoredValue {
-    /// If `table` is a partition, `origin` is the partitioned table with the rule. Applications
-    /// usually have privileges and policies on that table only.
-    pub fn of(table: &PgRelation, origin: pg_sys::Oid, name: &str) -> StoredValue {
-        let column = catalog::stored_column(&catalog::column(table, name));
-        let comparison = |source: pg_sys::Oid| {
-            let sql = format!(
-                "SELECT true FROM {} t
-                 WHERE t.tableoid OPERATOR(pg_catalog.=) '{}' AND t.ctid OPERATOR(pg_catalog.=) $2
-                   AND pg_catalog.record_image_eq(ROW(t.{}), ROW($1))",
-                RelationName::of(source)?,
-                table.oid().to_u32(),
-                quote_ident(name)
-            );
-            let statement = Statement::new(sql, &[column.type_oid, pg_sys::TIDOID]);
-            Some((source, statement.unpinned()))
-        };
-
-        let mut sources = vec![table.oid(), origin];
-        sources.dedup();
-        StoredValue {
-            column,
-            comparisons: sources.into_iter().filter_map(comparison).collect(),
-        }
-    }
-
-    /// Returns true if `new` conflicts with a stored row that has the same value in the validated
-    /// column. It reads that row with the current user's privileges, so it reveals nothing about
-    /// hidden rows. Returns false without SELECT on the whole table.
-    pub fn is_repeated_by(&self, new: &TriggerTuple) -> bool {
-        let mut readable: Vec<_> = self.comparisons.iter().collect();
-        readable.retain(|(source, _)| catalog::may_select(*source));
-        if readable.is_empty() {
-            return false;
-        }
-        let has_same_value = |row: pg_sys::ItemPointerData| {
-            new.arguments(&[self.column]).is_some_and(|mut arguments| {
-                arguments.push(row.into());
-                let finds = |query: &Statement| !query::rows(query, &arguments, |_| ()).is_empty();
-                readable.iter().any(|(_, comparison)| finds(comparison))
-            })
-        };
-
-        // Both steps need one snapshot, because a concurrent UPDATE gives the row another `ctid`.
-        let _snapshot = Snapshot::New.enter();
-        // An index's expression can fail for a value that is not normalized yet. Treat that as "no
-        // row found", so that the value is validated.
-        attempt_unless_locked(|| unique_conflict::find(new).into_iter().any(has_same_value))
-            .unwrap_or(false)
-    }
+/// Checks whether the policies of `source` show the current user a row of `table`, which is either
+/// `source` itself or one of its partitions.
+fn is_visible(source: Oid, table: Oid, row: ItemPointerData) -> bool {
+    let name = lookup::RelationName::of(source).unwrap_or_default();
+    let rows = if source == table {
+        format!("ONLY {name} WHERE true")
+    } else {
+        // Without the partition's bounds, the query would lock and search every partition.
+        let bounds = "SELECT pg_get_partition_constraintdef($1)";
+        let bounds = query::value::<String>(bounds, &[table.into()]);
+        format!("{name} WHERE {}", bounds.as_deref().unwrap_or("true"))
+    };
+    let sql = format!(
+        "SELECT true FROM {rows} AND tableoid OPERATOR(pg_catalog.=) $1 AND ctid OPERATOR(pg_catalog.=) $2"
+    );
+    query::is_true(Unpinned(&sql), &[table.into(), row.into()])
 }

@@ -3,7 +3,7 @@
 
 use super::rule::ValueRule;
 use super::spec::ValueRules;
-use super::upsert::StoredValue;
+use super::upsert;
 use crate::attachment::argument;
 use crate::error;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
@@ -15,14 +15,12 @@ use crate::pg::rows::value::MeasuredColumn;
 use crate::pg::{catalog, writer};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
-use std::cell::OnceCell;
 
 pub struct RuledColumn {
     pub name: String,
     pub rule: ValueRule,
     definition: Column,
     field: MeasuredColumn,
-    stored: OnceCell<StoredValue>,
 }
 
 struct TableRules {
@@ -34,7 +32,7 @@ struct TableRules {
 
 impl Cacheable for TableRules {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
-        table == self.oid || table == self.origin
+        table == self.oid
     }
 }
 
@@ -52,7 +50,6 @@ pub fn columns(table: &PgRelation, spec: ValueRules) -> Vec<RuledColumn> {
             rule: ValueRule::parse(&rule),
             definition: catalog::column(table, &name),
             field: MeasuredColumn::of(&catalog::column(table, &name)),
-            stored: OnceCell::new(),
             name,
         })
         .filter(|column| column.rule.fits(column.field.family()))
@@ -150,10 +147,7 @@ impl RuledColumn {
                         || (catalog::has_privileges_of(catalog::current_user(), owner)
                             && self.rule.is_shortened(self.field, old, new))
                 }
-                None => self
-                    .stored
-                    .get_or_init(|| StoredValue::of(table, origin, &self.name))
-                    .is_repeated_by(new),
+                None => upsert::repeats_stored_value(table.oid(), self.field.stored, new),
             }
     }
 }

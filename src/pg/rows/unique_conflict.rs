@@ -5,7 +5,7 @@
 //! row-level security, PostgreSQL does not search `(org_id, lower(email))` by its second column,
 //! because `lower` is not leakproof.
 
-use super::row::TriggerTuple;
+use super::row::{StoredColumn, TriggerTuple, is_same};
 use pgrx::pg_sys::ffi::pg_guard_ffi_boundary;
 use pgrx::{PgRelation, pg_sys};
 use std::iter::zip;
@@ -22,10 +22,10 @@ unsafe extern "C-unwind" {
 
 const MAX_KEYS: usize = pg_sys::INDEX_MAX_KEYS as usize;
 
-/// Returns the `ctid` of the conflicting row in each valid, non-deferrable unique index that begins
-/// with a plain column. This ignores privileges and row-level security. Raises the errors of the
-/// indexes' expressions, which run as the current user.
-pub fn find(new: &TriggerTuple) -> Vec<pg_sys::ItemPointerData> {
+/// Returns the `ctid` of a conflicting row with the same value in `compared`, for each valid,
+/// non-deferrable unique index that begins with a plain column. This ignores privileges and row-level
+/// security. Raises the errors of the indexes' expressions, which run as the current user.
+pub fn find(new: &TriggerTuple, compared: StoredColumn) -> Vec<pg_sys::ItemPointerData> {
     let table = std::ptr::from_ref(new.relation).cast_mut();
     // SAFETY: the trigger's table is open, and the new row has its descriptor. The executor state
     // owns the slots and the memory of the searches. After an ERROR, the abort releases their pins.
@@ -51,7 +51,7 @@ pub fn find(new: &TriggerTuple) -> Vec<pg_sys::ItemPointerData> {
         // The INSERT holds this lock on each index already.
         let found = PgRelation::from_pg(table)
             .indices(pg_sys::RowExclusiveLock as _)
-            .filter_map(|index| search(table, index.as_ptr(), state))
+            .filter_map(|index| search(table, index.as_ptr(), state, compared))
             .collect();
 
         pg_sys::MemoryContextSwitchTo(caller);
@@ -63,17 +63,18 @@ pub fn find(new: &TriggerTuple) -> Vec<pg_sys::ItemPointerData> {
 
 /// # Safety
 /// `index` is an open index of `table`. The scan tuple of the per-tuple context of `state` is a row
-/// of that table. There is an active snapshot.
+/// of that table, and `compared` is one of its columns. There is an active snapshot.
 unsafe fn search(
     table: pg_sys::Relation,
     index: pg_sys::Relation,
     state: *mut pg_sys::EState,
+    compared: StoredColumn,
 ) -> Option<pg_sys::ItemPointerData> {
     // SAFETY: the calls and the scan keys are those of ExecCheckIndexConstraints and
     // check_exclusion_or_unique_constraint. An index has at most INDEX_MAX_KEYS columns, and
-    // BuildIndexInfo or BuildSpeculativeIndexInfo gives it an operator for each key column. A B-tree
-    // never asks for a recheck. A key WITHOUT OVERLAPS has only plain columns, and its strict
-    // operators match no NULL.
+    // BuildIndexInfo or BuildSpeculativeIndexInfo gives it an operator for each key column. Only the
+    // GiST index of a key WITHOUT OVERLAPS asks for a recheck. Such a key has no expression, so
+    // `slot_getattr` gets only the numbers of plain columns.
     unsafe {
         let form = &*(*index).rd_index;
         let columns = form.indkey.values.as_slice(form.indnkeyatts as usize);
@@ -97,7 +98,7 @@ unsafe fn search(
             return None;
         }
 
-        // A key WITHOUT OVERLAPS is also an exclusion constraint.
+        // A key WITHOUT OVERLAPS is an exclusion constraint, whose operators `info` has already.
         let (strategies, functions) = if form.indisexclusion {
             ((*info).ii_ExclusionStrats, (*info).ii_ExclusionProcs)
         } else {
@@ -131,16 +132,26 @@ unsafe fn search(
         );
         pg_sys::index_rescan(scan, keys.as_mut_ptr(), count, null_mut(), 0);
         let forward = pg_sys::ScanDirection::ForwardScanDirection;
-        // The GiST index of a key WITHOUT OVERLAPS can also return rows that do not match.
-        let matches = |(key, column): (&pg_sys::ScanKeyData, &i16)| {
-            let value = pg_sys::slot_getattr(stored, (*column).into(), &mut false);
-            let function = key.sk_func.fn_oid;
-            pg_sys::OidFunctionCall2Coll(function, key.sk_collation, value, key.sk_argument).value()
-                != 0
+        let value_in = |slot, column: i16| {
+            let mut is_null = false;
+            let value = pg_sys::slot_getattr(slot, column.into(), &mut is_null);
+            (!is_null).then_some(value)
         };
+        let matches = |(key, column): (&pg_sys::ScanKeyData, &i16)| {
+            value_in(stored, *column).is_some_and(|value| {
+                let function = key.sk_func.fn_oid;
+                pg_sys::OidFunctionCall2Coll(function, key.sk_collation, value, key.sk_argument)
+                    .value()
+                    != 0
+            })
+        };
+
+        // A period can overlap several rows, and its index can also return rows that do not match.
+        let wanted = value_in(row, compared.number);
         let mut is_found = false;
         while !is_found && pg_sys::index_getnext_slot(scan, forward, stored) {
-            is_found = !(*scan).xs_recheck || zip(&keys, columns).all(matches);
+            is_found = is_same(compared, wanted, value_in(stored, compared.number))
+                && (!(*scan).xs_recheck || zip(&keys, columns).all(matches));
         }
         pg_sys::index_endscan(scan);
         is_found.then(|| (*stored).tts_tid)
