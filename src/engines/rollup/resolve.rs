@@ -275,25 +275,6 @@ fn resolve_rollup(
         resolve(sql);
     }
 
-    let skips_null = matches!(
-        kind,
-        RollupKind::Distinct | RollupKind::Min | RollupKind::Max
-    );
-    // `answer::int` can fail for a row that the filter excludes. AND does not prevent that, because
-    // PostgreSQL evaluates the cheapest term first, and continues after NULL. An index cannot serve
-    // a test inside CASE, so searches through an index on the value are not guarded.
-    let guarded = |test: String, is_indexed: bool| match &rollup.filter {
-        Some(filter) if !is_indexed && indexes::plain_column(&value).is_none() => {
-            format!("CASE WHEN {filter} THEN {test} END")
-        }
-        _ => test,
-    };
-    let condition_of = |filter: Option<String>, is_indexed: bool| {
-        let not_null = || guarded(format!("{value} IS DISTINCT FROM NULL"), is_indexed);
-        let conditions = filter.into_iter().chain(skips_null.then(not_null));
-        conditions.reduce(|all, one| format!("{all} AND {one}"))
-    };
-    let filter = rollup.filter.as_ref().map(|filter| format!("({filter})"));
     let is_reversed = matches!(kind, RollupKind::Max | RollupKind::Last);
 
     // Adding each write's difference requires an exact stored value. A rollup that is not validated
@@ -307,9 +288,31 @@ fn resolve_rollup(
     let fit = |order: &[Sort]| indexes.as_ref()?.fit(order);
     let scan = order.iter().map(|key| key.reversed_if(is_reversed));
     let scan = indexes::varying(scan, rollup, child);
+
+    // `answer::int` can fail for a row that the filter excludes. AND does not prevent that, because
+    // PostgreSQL evaluates the cheapest term first, and continues after NULL. So tests of a computed
+    // value are put inside CASE. That would hide them from an index on the value, so a search of the
+    // child table keeps the plain test if there is such an index.
+    let filter = rollup.filter.as_ref().map(|filter| format!("({filter})"));
+    let skips_null = matches!(
+        kind,
+        RollupKind::Distinct | RollupKind::Min | RollupKind::Max
+    );
+    let tested = indexes.as_ref().filter(|_| skips_null && filter.is_some());
+    let guards_rows = tested.is_some_and(|indexes| indexes.is_computed(&value));
+    let guards_search = guards_rows && !tested.is_some_and(|indexes| indexes.has_value(&value));
+    let guard = |test: String, is_needed: bool| match &filter {
+        Some(filter) if is_needed => format!("CASE WHEN {filter} THEN {test} END"),
+        _ => test,
+    };
+    let condition_of = |filter: Option<String>, is_guarded: bool| {
+        let not_null = || guard(format!("{value} IS DISTINCT FROM NULL"), is_guarded);
+        let conditions = filter.into_iter().chain(skips_null.then(not_null));
+        conditions.reduce(|all, one| format!("{all} AND {one}"))
+    };
+
     let children = |filter: Option<String>| {
-        let first_fit = kind.selects_one_row().then(|| fit(&scan)).flatten();
-        let condition = condition_of(filter, first_fit.is_some());
+        let condition = condition_of(filter, guards_search);
         let siblings = ChildScan {
             table: &qualified_name(child),
             key: &keys.iter().map(comparison).collect::<Vec<_>>(),
@@ -317,7 +320,7 @@ fn resolve_rollup(
             is_indexed: indexes.as_ref().is_some_and(Indexes::has_key),
         };
         if kind.selects_one_row() {
-            siblings.first(&scan, first_fit)
+            siblings.first(&scan, fit(&scan))
         } else {
             siblings.all()
         }
@@ -342,10 +345,10 @@ fn resolve_rollup(
         // child table. `x >= v AND x <= v ORDER BY x` steers it to the index on the key and `x`, so
         // use that form if there is such an index.
         let order = indexes::varying([Sort::ascending(value.clone())], rollup, child);
-        let fit = fit(&order).filter(|_| !order.is_empty());
-        Method::Distinct(match (same.range(), fit) {
-            (Some(range), Some(fit)) if fit.allows_range => format!("{range} ORDER BY {value}"),
-            (_, fit) => guarded(same.equality(), fit.is_some()),
+        let is_indexed = !order.is_empty() && fit(&order).is_some_and(|fit| fit.allows_range);
+        Method::Distinct(match same.range() {
+            Some(range) if is_indexed => format!("{range} ORDER BY {value}"),
+            _ => guard(same.equality(), guards_search),
         })
     };
 
@@ -381,7 +384,7 @@ fn resolve_rollup(
         children: children(filter.clone()),
         children_by_key,
         filter: rollup.filter.clone(),
-        condition: condition_of(filter, false),
+        condition: condition_of(filter.clone(), guards_rows),
         order: if scan.is_empty() {
             // No sort key distinguishes a parent's children, as in `max(true)`. Use a key column,
             // so that the ORDER BY list is not empty.

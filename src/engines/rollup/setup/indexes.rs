@@ -33,6 +33,8 @@ struct Index {
     /// True if the index certainly returns the rollup's rows in the order of `columns`. False if,
     /// for example, it has another collation, or the filter is not known to imply its predicate.
     is_certain: bool,
+    /// True if the filter is known to imply the index's predicate, or there is no predicate.
+    has_all_rows: bool,
     /// True if the index is partial, or has a column that was removed from `columns`.
     uses_filter: bool,
 }
@@ -109,6 +111,7 @@ impl<'a> Indexes<'a> {
             let index = Index {
                 uses_filter: !predicate.is_empty() || columns.len() - skipped < width,
                 columns: columns.split_off(skipped),
+                has_all_rows: is_implied,
                 is_certain: is_implied && skipped == 0 && sorts_plainly,
             };
             (is_implied || text.contains(&predicate)).then_some(index)
@@ -145,6 +148,19 @@ impl<'a> Indexes<'a> {
         self.usable
             .iter()
             .any(|one| one.uses_filter && one.fit(&key, &[]).is_some())
+    }
+
+    /// Returns true if `value` is an expression such as `t.answer::int`, and not a column.
+    pub fn is_computed(&self, value: &str) -> bool {
+        self.index_expression(value).starts_with('(')
+    }
+
+    /// Returns true if an index with all of the rollup's rows has `value` as any of its columns.
+    pub fn has_value(&self, value: &str) -> bool {
+        let value = bare(&self.index_expression(value));
+        let complete = self.usable.iter().filter(|index| index.has_all_rows);
+        let mut columns = complete.flat_map(|index| &index.columns);
+        columns.any(|column| bare(&column.expression) == value)
     }
 
     /// Chooses among the indexes that have the key followed by at least the first sort key of
@@ -239,7 +255,7 @@ impl Index {
 
         let first = order.first().zip(rest.first());
         let is_backward = first.is_some_and(|(wanted, own)| wanted.descending != own.descending);
-        let bare = |sort: &Sort| sort.sql(false).replace(['(', ')'], "");
+        let bare = |sort: &Sort| bare(&sort.sql(false));
         let pairs = order.iter().zip(rest);
         let sorted = pairs
             .take_while(|(wanted, own)| bare(wanted) == bare(&own.reversed_if(is_backward)))
@@ -254,6 +270,11 @@ impl Index {
     }
 }
 
+/// Removes parentheses, of which PostgreSQL prints more in a query than in an index.
+fn bare(sql: &str) -> String {
+    sql.replace(['(', ')'], "")
+}
+
 fn key(rollup: &Rollup) -> Vec<String> {
     rollup
         .key
@@ -263,7 +284,7 @@ fn key(rollup: &Rollup) -> Vec<String> {
 }
 
 /// Returns the name in `t.name` or `(t.name)`, if it needs no quotes.
-pub fn plain_column(sql: &str) -> Option<&str> {
+fn plain_column(sql: &str) -> Option<&str> {
     let name = sql.trim_matches(['(', ')']).strip_prefix("t.")?;
     let is_plain = name.chars().all(|one| one.is_alphanumeric() || one == '_');
     is_plain.then_some(name)
