@@ -249,7 +249,6 @@ impl BenchmarkName {
 
     /// Runs `work`, which reads `<consenting>` for many people. The planner expects few rows from a
     /// consent view with `row_number() = 1`, and a nested loop would compute it for each person.
-    /// A loop that cannot be avoided gets a huge cost, which must not start the JIT compiler.
     pub fn read_many<T>(&self, work: impl FnOnce() -> T) -> T {
         let combines_rows = |consent: ConsentRelation| {
             let views = || rewrite::relations_of_view(consent.relation.oid);
@@ -260,7 +259,7 @@ impl BenchmarkName {
         if !self.consent().is_some_and(combines_rows) {
             return work();
         }
-        pg::context::with_settings(&[pg::context::NO_NESTED_LOOP, (c"jit", "off")], work)
+        pg::context::with_settings(&[pg::context::NO_NESTED_LOOP], work)
     }
 
     /// Describes the one row that has all of a person's data, if the benchmark still has the form
