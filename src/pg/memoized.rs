@@ -96,25 +96,19 @@ impl Memo {
 /// Checks whether the function exists and the current user could call it by name.
 fn may_call(function: pg_sys::Oid) -> bool {
     let user = catalog::current_user();
-    let [usage, execute] = [pg_sys::ACL_USAGE, pg_sys::ACL_EXECUTE].map(pg_sys::AclMode::from);
+    let execute = pg_sys::AclMode::from(pg_sys::ACL_EXECUTE);
     // SAFETY: lookups in the catalog. The first answers InvalidOid for a missing function; the
     // others raise an ordinary ERROR.
     unsafe {
         let schema = pg_sys::get_func_namespace(function);
-        if schema == pg_sys::InvalidOid {
+        if schema == pg_sys::InvalidOid || !catalog::may_use_schema(schema) {
             return false;
         }
         #[cfg(feature = "pg15")]
-        let results = [
-            pg_sys::pg_namespace_aclcheck(schema, user, usage),
-            pg_sys::pg_proc_aclcheck(function, user, execute),
-        ];
+        let access = pg_sys::pg_proc_aclcheck(function, user, execute);
         #[cfg(not(feature = "pg15"))]
-        let results = [
-            pg_sys::object_aclcheck(pg_sys::NamespaceRelationId, schema, user, usage),
-            pg_sys::object_aclcheck(pg_sys::ProcedureRelationId, function, user, execute),
-        ];
-        results == [pg_sys::AclResult::ACLCHECK_OK; 2]
+        let access = pg_sys::object_aclcheck(pg_sys::ProcedureRelationId, function, user, execute);
+        access == pg_sys::AclResult::ACLCHECK_OK
     }
 }
 

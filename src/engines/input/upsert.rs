@@ -18,7 +18,9 @@ use pgrx::pg_sys::{ItemPointerData, Oid};
 /// the privileges and policies.
 pub fn repeats_stored_value(table: Oid, column: StoredColumn, new: &TriggerTuple) -> bool {
     let mut sources = [vec![table], lookup::ancestors(table)].concat();
-    sources.retain(|source| catalog::may_select(*source));
+    sources.retain(|source| {
+        catalog::may_select(*source) && catalog::may_use_schema(lookup::schema(*source))
+    });
     if sources.is_empty() {
         return false;
     }

@@ -229,6 +229,20 @@ pub fn may_select(relation: pg_sys::Oid) -> bool {
     access == pg_sys::AclResult::ACLCHECK_OK
 }
 
+/// Checks whether the current user has USAGE on the schema.
+pub fn may_use_schema(schema: pg_sys::Oid) -> bool {
+    let usage = pg_sys::AclMode::from(pg_sys::ACL_USAGE);
+    // SAFETY: reads the access list of a schema. An unknown OID raises an ordinary ERROR.
+    #[cfg(feature = "pg15")]
+    let access = unsafe { pg_sys::pg_namespace_aclcheck(schema, current_user(), usage) };
+    // SAFETY: the same function under its name from PostgreSQL 16 on.
+    #[cfg(not(feature = "pg15"))]
+    let access = unsafe {
+        pg_sys::object_aclcheck(pg_sys::NamespaceRelationId, schema, current_user(), usage)
+    };
+    access == pg_sys::AclResult::ACLCHECK_OK
+}
+
 /// The trigger that fired, and its table.
 pub struct TriggerIdentity {
     pub oid: pg_sys::Oid,

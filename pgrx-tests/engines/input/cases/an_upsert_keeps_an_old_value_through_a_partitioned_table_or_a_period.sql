@@ -49,6 +49,13 @@ SET ROLE authenticated;
 SELECT format(:'upsert', 'guests_1', 1, 1, 'javascript:1') \gexec
 RESET ROLE;
 
+-- A grant on a partition in such a schema shows no row, so the error must not confirm its link.
+ALTER TABLE private.guests_1_0 DISABLE ROW LEVEL SECURITY;
+ALTER POLICY everybody ON guests_1 USING (false);
+SET ROLE authenticated;
+SELECT test.fails(format(:'upsert', 'guests_1', 1, 1, 'javascript:1'), '23514', 'link');
+RESET ROLE;
+
 -- PostgreSQL 18 has keys WITHOUT OVERLAPS. Their index knows only the bounds of a multirange.
 SELECT current_setting('server_version_num')::int >= 180000 AS has_periods \gset
 \if :has_periods
