@@ -21,6 +21,7 @@ use crate::pg::catalog::{self, Column, qualified_name, quote_ident};
 use crate::pg::catalog::{columns, constraints, operators, triggers};
 use crate::pg::query::Snapshot;
 use crate::pg::trees::expression::{Expression, with_explicit_casts};
+use crate::pg::trees::indexed_value;
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use std::collections::BTreeSet;
@@ -298,9 +299,11 @@ fn resolve_rollup(
         kind,
         RollupKind::Distinct | RollupKind::Min | RollupKind::Max
     );
-    let tested = indexes.as_ref().filter(|_| skips_null && filter.is_some());
-    let guards_rows = tested.is_some_and(|indexes| indexes.is_computed(&value));
-    let guards_search = guards_rows && !tested.is_some_and(|indexes| indexes.has_value(&value));
+    let computed = (skips_null && filter.is_some())
+        .then(|| Expression::resolve(&value, child))
+        .filter(|value| !indexed_value::is_column(value));
+    let guards_rows = computed.is_some();
+    let guards_search = computed.is_some_and(|value| !indexes::has_value(rollup, child, &value));
     let guard = |test: String, is_needed: bool| match &filter {
         Some(filter) if is_needed => format!("CASE WHEN {filter} THEN {test} END"),
         _ => test,
@@ -311,8 +314,7 @@ fn resolve_rollup(
         conditions.reduce(|all, one| format!("{all} AND {one}"))
     };
 
-    let children = |filter: Option<String>| {
-        let condition = condition_of(filter, guards_search);
+    let children = |condition: Option<String>| {
         let siblings = ChildScan {
             table: &qualified_name(child),
             key: &keys.iter().map(comparison).collect::<Vec<_>>(),
@@ -328,7 +330,9 @@ fn resolve_rollup(
     let needs_filter = kind.selects_one_row() && indexes.as_ref().is_some_and(Indexes::uses_filter);
     let children_by_key = match &rollup.filter {
         Some(filter) if !needs_filter => {
-            Some(children(Some(format!("COALESCE(({filter}), false)"))).sql)
+            // This form cannot use a partial index on the value, so it always needs the guard.
+            let filter = format!("COALESCE(({filter}), false)");
+            Some(children(condition_of(Some(filter), guards_rows)).sql)
         }
         _ => None,
     };
@@ -381,7 +385,7 @@ fn resolve_rollup(
             | RollupKind::First
             | RollupKind::Last => Method::Reread,
         },
-        children: children(filter.clone()),
+        children: children(condition_of(filter.clone(), guards_search)),
         children_by_key,
         filter: rollup.filter.clone(),
         condition: condition_of(filter.clone(), guards_rows),

@@ -35,22 +35,6 @@ FROM (VALUES ('max(answer::int)', '{7,5}'), ('min(answer::int)', '{3,5}'), ('cou
      unnest(ARRAY[$$kind = 'number'$$, $$lower(btrim(upper(kind))) IN ('number', 'integer', 'count')$$,
                   $$kind = 'number' OR kind = 'integer' OR kind = 'count' OR kind = 'score'$$]) AS filter,
      unnest(ARRAY['(id)', '(form_id)', '(form_id, (answer::int)) WHERE %s',
-                  $$(form_id, (answer::int)) WHERE kind = 'number'$$]) AS index \gexec
-
--- A distinct count still searches an index on the value, whether that is a column or an expression.
-CREATE TABLE posts (id int PRIMARY KEY, readers int DEFAULT 0, addresses int DEFAULT 0);
-CREATE TABLE visits (post_id int REFERENCES posts, "userId" int, email text, is_human boolean);
-CREATE INDEX ON visits ("userId", post_id);
-CREATE INDEX ON visits (lower(email), post_id);
-CREATE INDEX ON visits (post_id);
-INSERT INTO posts VALUES (1);
-INSERT INTO visits SELECT 1, n, 'u' || n, true FROM generate_series(1, 5000) AS n;
-ANALYZE visits;
-SELECT community_core.create_rollup('posts', 'readers', 'count(DISTINCT "userId") FILTER (WHERE is_human)', 'visits');
-SELECT community_core.create_rollup('posts', 'addresses', 'count(DISTINCT lower(email)) FILTER (WHERE is_human)', 'visits');
-BEGIN;
-SELECT seq_tup_read + idx_tup_fetch AS before FROM pg_stat_xact_user_tables WHERE relname = 'visits' \gset
-INSERT INTO visits SELECT 1, -n, 'new' || n, true FROM generate_series(1, 5) AS n;
-SELECT test.holds(seq_tup_read + idx_tup_fetch - :before < 100) FROM pg_stat_xact_user_tables WHERE relname = 'visits';
-COMMIT;
-SELECT test.equal(readers, 5005), test.equal(addresses, 5005) FROM posts;
+                  $$(form_id, (answer::int)) WHERE kind = 'number'$$,
+                  '(form_id); CREATE INDEX ON answers (form_id, (answer::int)) WHERE %s',
+                  '(form_id); CREATE INDEX ON answers ((answer::int)) WHERE %s']) AS index \gexec

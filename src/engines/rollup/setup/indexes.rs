@@ -10,6 +10,7 @@ use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, qualified_name, quote_ident};
 use crate::pg::query;
 use crate::pg::trees::expression::Expression;
+use crate::pg::trees::indexed_value;
 use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 use std::iter::zip;
@@ -33,8 +34,6 @@ struct Index {
     /// True if the index certainly returns the rollup's rows in the order of `columns`. False if,
     /// for example, it has another collation, or the filter is not known to imply its predicate.
     is_certain: bool,
-    /// True if the filter is known to imply the index's predicate, or there is no predicate.
-    has_all_rows: bool,
     /// True if the index is partial, or has a column that was removed from `columns`.
     uses_filter: bool,
 }
@@ -111,7 +110,6 @@ impl<'a> Indexes<'a> {
             let index = Index {
                 uses_filter: !predicate.is_empty() || columns.len() - skipped < width,
                 columns: columns.split_off(skipped),
-                has_all_rows: is_implied,
                 is_certain: is_implied && skipped == 0 && sorts_plainly,
             };
             (is_implied || text.contains(&predicate)).then_some(index)
@@ -148,19 +146,6 @@ impl<'a> Indexes<'a> {
         self.usable
             .iter()
             .any(|one| one.uses_filter && one.fit(&key, &[]).is_some())
-    }
-
-    /// Returns true if `value` is an expression such as `t.answer::int`, and not a column.
-    pub fn is_computed(&self, value: &str) -> bool {
-        self.index_expression(value).starts_with('(')
-    }
-
-    /// Returns true if an index with all of the rollup's rows has `value` as any of its columns.
-    pub fn has_value(&self, value: &str) -> bool {
-        let value = bare(&self.index_expression(value));
-        let complete = self.usable.iter().filter(|index| index.has_all_rows);
-        let mut columns = complete.flat_map(|index| &index.columns);
-        columns.any(|column| bare(&column.expression) == value)
     }
 
     /// Chooses among the indexes that have the key followed by at least the first sort key of
@@ -255,7 +240,7 @@ impl Index {
 
         let first = order.first().zip(rest.first());
         let is_backward = first.is_some_and(|(wanted, own)| wanted.descending != own.descending);
-        let bare = |sort: &Sort| bare(&sort.sql(false));
+        let bare = |sort: &Sort| sort.sql(false).replace(['(', ')'], "");
         let pairs = order.iter().zip(rest);
         let sorted = pairs
             .take_while(|(wanted, own)| bare(wanted) == bare(&own.reversed_if(is_backward)))
@@ -270,9 +255,23 @@ impl Index {
     }
 }
 
-/// Removes parentheses, of which PostgreSQL prints more in a query than in an index.
-fn bare(sql: &str) -> String {
-    sql.replace(['(', ')'], "")
+/// Returns true if an index has the computed `value` of all rows that `rollup` aggregates. A partial
+/// index needs a key column too. Otherwise the planner would prefer an index on the key.
+pub fn has_value(rollup: &Rollup, child: &PgRelation, value: &Expression) -> bool {
+    // The queries exclude NULL in the key and in the value, and so an index may exclude it too.
+    let columns = value.columns.iter();
+    let columns = columns.filter_map(|number| lookup::column_name(child.oid(), *number));
+    let mut not_null = key(rollup);
+    not_null.extend(columns.map(|name| quote_ident(&name)));
+    not_null.push(value.sql.clone());
+
+    let tests = not_null.iter().map(|sql| format!("({sql}) IS NOT NULL"));
+    let filter = rollup.filter.iter().map(|sql| format!("({sql})"));
+    let terms: Vec<_> = filter.chain(tests).collect();
+    let condition = Expression::resolve(&terms.join(" AND "), child);
+
+    let key = rollup.key.iter().map(|(name, _)| name.clone()).collect();
+    indexed_value::is_indexed(child.oid(), key, value, &condition)
 }
 
 fn key(rollup: &Rollup) -> Vec<String> {
