@@ -5,17 +5,16 @@
 
 use super::expression::Expression;
 use super::nodes::{cast, pointers};
+use crate::pg::catalog::lookup;
 use crate::pg::query;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::is_a;
 use pgrx::pg_sys::{self, Node, NodeTag, Oid};
 use std::ffi::{CStr, CString};
 
-/// Returns the expressions and the predicate of each valid expression index of table $1. A partial
-/// index must have one of the columns $2.
+/// Returns the expressions and the predicate of each valid expression index of the tables $1.
 const INDEXES: &str = "
-SELECT indexprs::text, indpred::text FROM pg_index i
-WHERE indrelid = $1 AND indisvalid AND indexprs IS NOT NULL AND (indpred IS NULL OR EXISTS (
-    SELECT FROM pg_attribute WHERE attrelid = $1 AND attnum = ANY (i.indkey) AND attname::text = ANY ($2)))";
+SELECT DISTINCT indexprs::text, indpred::text FROM pg_index WHERE indrelid = ANY ($1) AND indisvalid AND indexprs IS NOT NULL";
 
 /// Returns true if `value` is a column, possibly with a collation or with a cast that calls no
 /// function, as from `varchar` to `text`.
@@ -24,39 +23,35 @@ pub fn is_column(value: &Expression) -> bool {
     unsafe { is_a(operand(simplified(&value.tree)), NodeTag::T_Var) }
 }
 
-/// Returns true if an index of `table` has the expression `value`, and all rows that meet
-/// `condition`. A partial index counts only if it also has one of the columns `key`.
-pub fn is_indexed(
-    table: Oid,
-    key: Vec<String>,
-    value: &Expression,
-    condition: &Expression,
-) -> bool {
-    let indexes = query::rows(INDEXES, &[table.into(), key.into()], |row| {
+/// Returns true if an index has the expression `value`, and all rows that meet `condition`. The index
+/// can be on `table`, or on one of its partitions whose columns have the same numbers.
+pub fn is_indexed(table: Oid, value: &Expression, condition: &Expression) -> bool {
+    let tables = [vec![table], lookup::partitions(table)].concat();
+    let indexes = query::rows(INDEXES, &[tables.into()], |row| {
         [1, 2].map(|column| row.text(column).and_then(|tree| CString::new(tree).ok()))
     });
 
     // SAFETY: nodeToString wrote each of the trees, in which the table has number 1, and `indexprs`
     // is a list of expressions. The steps for a condition are those of RelationGetIndexPredicate.
     // predicate_implied_by accepts NIL, and an index's predicate is immutable, as it requires.
-    unsafe {
+    let serves = |[expressions, predicate]: &[Option<CString>; 2]| unsafe {
         let terms = |tree: &CStr| {
             pg_sys::make_ands_implicit(pg_sys::canonicalize_qual(simplified(tree).cast(), false))
         };
         let value = operand(simplified(&value.tree));
-        let condition = terms(&condition.tree);
+        let lists = expressions.iter().map(|list| simplified(list).cast());
+        let mut expressions = lists.flat_map(|list| pointers(list));
+        let predicate = predicate.as_deref().map_or(std::ptr::null_mut(), terms);
 
-        indexes.iter().any(|[expressions, predicate]| {
-            let expressions = expressions
-                .iter()
-                .flat_map(|list| pointers(simplified(list).cast()));
-            let predicate = predicate.as_deref().map_or(std::ptr::null_mut(), terms);
-            expressions
-                .map(|one| operand(one))
-                .any(|one| pg_sys::equal(one.cast(), value.cast()))
-                && pg_sys::predicate_implied_by(predicate, condition, false)
-        })
-    }
+        expressions.any(|one| pg_sys::equal(operand(one).cast(), value.cast()))
+            && pg_sys::predicate_implied_by(predicate, terms(&condition.tree), false)
+    };
+
+    // Simplifying inlines SQL functions. That fails for an unrelated index whose function needs the
+    // application's search path, which must not fail the application's write.
+    indexes
+        .iter()
+        .any(|index| attempt_unless_locked(|| serves(index)) == Ok(true))
 }
 
 /// # Safety

@@ -36,5 +36,4 @@ FROM (VALUES ('max(answer::int)', '{7,5}'), ('min(answer::int)', '{3,5}'), ('cou
                   $$kind = 'number' OR kind = 'integer' OR kind = 'count' OR kind = 'score'$$]) AS filter,
      unnest(ARRAY['(id)', '(form_id)', '(form_id, (answer::int)) WHERE %s',
                   $$(form_id, (answer::int)) WHERE kind = 'number'$$,
-                  '(form_id); CREATE INDEX ON answers (form_id, (answer::int)) WHERE %s',
-                  '(form_id); CREATE INDEX ON answers ((answer::int)) WHERE %s']) AS index \gexec
+                  '(form_id); CREATE INDEX ON answers (form_id, (answer::int)) WHERE %s']) AS index \gexec

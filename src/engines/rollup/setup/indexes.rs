@@ -255,8 +255,7 @@ impl Index {
     }
 }
 
-/// Returns true if an index has the computed `value` of all rows that `rollup` aggregates. A partial
-/// index needs a key column too. Otherwise the planner would prefer an index on the key.
+/// Returns true if an index has the computed `value` of all rows that `rollup` aggregates.
 pub fn has_value(rollup: &Rollup, child: &PgRelation, value: &Expression) -> bool {
     // The queries exclude NULL in the key and in the value, and so an index may exclude it too.
     let columns = value.columns.iter();
@@ -269,9 +268,7 @@ pub fn has_value(rollup: &Rollup, child: &PgRelation, value: &Expression) -> boo
     let filter = rollup.filter.iter().map(|sql| format!("({sql})"));
     let terms: Vec<_> = filter.chain(tests).collect();
     let condition = Expression::resolve(&terms.join(" AND "), child);
-
-    let key = rollup.key.iter().map(|(name, _)| name.clone()).collect();
-    indexed_value::is_indexed(child.oid(), key, value, &condition)
+    indexed_value::is_indexed(child.oid(), value, &condition)
 }
 
 fn key(rollup: &Rollup) -> Vec<String> {
