@@ -7,8 +7,10 @@ INSERT INTO posts VALUES (1);
 SELECT community_core.create_rollup('posts', 'days', 'count(DISTINCT at::date) FILTER (WHERE is_human)', 'visits');
 
 CREATE FUNCTION squeeze(text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT btrim($1)';
-CREATE FUNCTION normal(text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT lower(squeeze($1))';
+-- From PostgreSQL 17 on, CREATE INDEX has no `public` in its search path either. So the index comes first.
+CREATE FUNCTION normal(text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT lower(public.squeeze($1))';
 CREATE INDEX ON visits (normal(email));
+CREATE OR REPLACE FUNCTION normal(text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT lower(squeeze($1))';
 
 \connect
 INSERT INTO visits VALUES (1, '2020-01-01', 'a', true), (1, '2020-01-02', 'a', true);
