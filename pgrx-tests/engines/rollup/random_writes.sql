@@ -14,6 +14,9 @@ CREATE FUNCTION test.random_write() RETURNS text LANGUAGE sql RETURN format((ARR
     'WITH gone AS (DELETE FROM topic WHERE id = %2$s AND %1$s < 9 RETURNING id) INSERT INTO topic SELECT id FROM gone'])[test.pick(8)],
     test.pick(30), test.pick(6), nullif(test.pick(4), 4), nullif(test.pick(5), 5), nullif(test.pick(4), 4));
 
+-- The sessions may happen to end without a visible reply. So they note each round that had one to compare.
+CREATE TABLE test.round_with_replies (seed float8);
+
 CREATE PROCEDURE test.play(seed float8) LANGUAGE plpgsql AS $$
 BEGIN
     PERFORM setseed(seed), set_config('deadlock_timeout', '20ms', false);
@@ -30,6 +33,7 @@ BEGIN
         END LOOP;
         COMMIT;
         PERFORM test.equal(min(stored || ' is not ' || actual), NULL) FROM test.wrong;
+        INSERT INTO test.round_with_replies SELECT seed FROM topic HAVING sum(replies) > 0;
     END LOOP;
 END
 $$;
@@ -43,4 +47,4 @@ FROM generate_series(1, 3) n, LATERAL (SELECT count(*) FROM test.dblink_get_resu
 WHERE done.count >= 0;
 SELECT test.equal(count(*), 0) FROM test.wrong;
 SELECT test.equal(count(*), 0) FROM community_core.verify_counters();
-SELECT test.holds(sum(replies) > 0) FROM topic;
+SELECT test.holds(count(*) > 0, 'the three sessions compared some replies') FROM test.round_with_replies WHERE seed > 0;
