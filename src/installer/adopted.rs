@@ -13,7 +13,7 @@ use super::compare::describe::{FactKey, SchemaDescription, describe};
 use super::compare::difference::{Deviation, compare};
 use super::compare::kind::ObjectKind;
 use super::registry::{self, ObjectOrigin, objects, record_objects};
-use super::upgrading::migration;
+use super::steps::migration;
 use super::upgrading::upgrade::Upgrade;
 use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::fix::{Fix, FixStatement};

@@ -1,7 +1,7 @@
 //! Code that serves only the databases and dumps of earlier releases.
 
 use super::registry;
-use super::upgrading::migration::{grant_to_successors, version_numbers};
+use super::steps::migration::{grant_to_successors, version_numbers};
 use crate::attachment::secrets;
 use crate::pg::catalog::{self, quote_qualified};
 use crate::pg::context::with_settings;

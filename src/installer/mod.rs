@@ -10,26 +10,28 @@
 //! An installation, a repair and an upgrade run the same phases. An empty schema skips the trial
 //! and the comparison.
 //!
-//! 1. **Read.** [`topics`] turns the module's files into statements for one schema.
+//! 1. **Read.** [`definition`] lists the module's files, and [`topics`] turns them into statements
+//!    for one schema.
 //! 2. **Trial.** [`apply::install`] runs them in a scratch schema, reads the definition from the
 //!    catalog and rolls back.
 //! 3. **Compare.** [`compare`] describes the real schema in the same format, and lists the
 //!    differences.
 //! 4. **Check.** [`adoption`] finds the application's objects that conflict with the module.
-//!    `plan_module` ends here.
+//!    `plan_module` ends here, in [`plan`].
 //! 5. **Apply.** [`apply::change`] runs the statements that have work to do, as the owner of the
 //!    modules.
 //! 6. **Record.** [`registry`] stores the definition, and the objects that the schema had before.
 //!
-//! [`upgrading`] adds the release's migration steps before phase 3, and preserves the owner's own
-//! changes. [`removal`] drops what the registry lists as the module's. [`restore`] revokes default
-//! privileges while a dump is restored, and [`handover`] transfers the modules to a new owner.
+//! [`upgrading`] adds the release's migration [`steps`] before phase 3, and preserves the owner's
+//! own changes. [`removal`] drops what the registry lists as the module's. [`restore`] revokes
+//! default privileges while a dump is restored, and [`handover`] transfers the modules to a new
+//! owner.
 //!
 //! # States
 //!
 //! - A schema is **intact** if it matches the definition that this release recorded. It then
 //!   usually needs no trial.
-//! - An upgraded schema **catches up** while backfills are queued ([`upgrading::catch_up`]).
+//! - An upgraded schema **catches up** while backfills are queued ([`steps::catch_up`]).
 //! - An **adopted** table existed before its module. It is **open** if it has the module's policies
 //!   and grants, and otherwise **closed** ([`adoption::table_access`]).
 //! - A module **withholds** all access from app roles, and hands out no work, while the
@@ -50,15 +52,19 @@ mod adoption;
 mod apply;
 mod compare;
 mod compat;
+mod definition;
 mod handover;
+mod placeholders;
+mod plan;
 mod recognition;
 mod registry;
 mod removal;
 mod restore;
+mod steps;
 mod topics;
 mod upgrading;
 
-pub use topics::definition::VERSION;
+pub use definition::VERSION;
 
 use crate::error::{self, required};
 use crate::pg::context::with_ordinary_objects;
@@ -66,14 +72,14 @@ use crate::pg::owner_rights::as_state_owner;
 use crate::pg::query::{self, Snapshot};
 use crate::settings;
 use crate::state;
-use adoption::{finding, plan};
+use adoption::finding;
 use apply::install;
 use compare::{describe, difference};
 use pgrx::prelude::*;
 use removal::remove;
-use topics::definition;
+use steps::{catch_up, migration, scope};
 use upgrading::upgrade::OnError;
-use upgrading::{catch_up, migration, missing_consents, scope, upgrade};
+use upgrading::{missing_consents, upgrade};
 
 #[pg_extern]
 fn install_module(

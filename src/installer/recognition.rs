@@ -5,8 +5,8 @@
 //! `keep_goal_metrics`.
 
 use super::compat::REMOVED_NAMES;
-use super::topics::definition::{IDENTITY, IDENTITY_SCHEMA, MODULES, Module};
-use super::topics::placeholders::{SchemaNames, fill_types};
+use super::definition::{IDENTITY, IDENTITY_SCHEMA, MODULES, Module};
+use super::placeholders::{SchemaNames, fill_types};
 use crate::pg::query::{self, Snapshot};
 use crate::pg::trees::parser::{StatementKind, split};
 use std::cell::OnceCell;

@@ -5,7 +5,7 @@
 //! `commerce` in the module `spaces`.
 
 use super::compare::describe::{FactKey, SchemaDescription};
-use super::topics::definition::{self, Module, VERSION};
+use super::definition::{self, Module, VERSION};
 use crate::error;
 use crate::pg::query::{self, Unpinned};
 use crate::state;

@@ -7,6 +7,7 @@ use super::repair::{inspect, partition_rows};
 use super::resolve::find_table;
 use super::setup::{attach, checks};
 use super::spec::{CHILD, Children, PARENT, PROTECT, Rollup, RollupKind, Rollups};
+use super::write::levels;
 use crate::attachment::feature::{
     DdlChange, DerivedData, Engine, FeatureHooks, FeatureSpec, UnseenChange,
 };
@@ -14,7 +15,6 @@ use crate::attachment::names::NameResolver;
 use crate::attachment::problem::ProblemCollector;
 use crate::attachment::table::Table;
 use crate::attachment::trigger::TriggerDefinition;
-use crate::engines::rollup::write::levels;
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::quote_literal;
 use crate::pg::owner_rights::as_owner;

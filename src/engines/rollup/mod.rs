@@ -15,10 +15,10 @@
 //! 1. **Start.** A BEFORE STATEMENT trigger records that a statement on `likes` is open, which it
 //!    remains until its AFTER STATEMENT trigger. An upsert, a cascade or a trigger can open
 //!    several.
-//! 2. **Plan.** [`plan`] caches the child table's rollups in each backend. [`resolve`] sorts them
-//!    into groups with the same parent table, key and `at_commit` option. It also chooses how to
-//!    update each value: add the difference, divide a sum by a count, look up distinct values, or
-//!    reread the child rows.
+//! 2. **Plan.** [`write::plan`] caches the child table's rollups in each backend. [`resolve`] sorts
+//!    them into groups with the same parent table, key and `at_commit` option. It also chooses how
+//!    to update each value: add the difference, divide a sum by a count, look up distinct values,
+//!    or reread the child rows.
 //! 3. **Collect.** The AFTER STATEMENT trigger passes the transition tables to
 //!    [`write::child_triggers`], which normally ignores an UPDATE that changes no column that a
 //!    rollup reads. It buffers other rows until the query's last statement ends, or with
@@ -27,7 +27,7 @@
 //!    `people`.
 //! 5. **Apply.** [`write::target`] locks the affected parent rows, then runs one UPDATE for each
 //!    group, as the tables' owner. [`queries`] generates that SQL. [`write::single`] has cheaper
-//!    statements for one inserted or deleted row, and [`write::extreme`] often avoids rereading
+//!    statements for one inserted or deleted row, and [`queries::extreme`] often avoids rereading
 //!    child rows.
 //! 6. **Propagate.** That UPDATE writes to `posts`, which is itself a child table of `people`. Its
 //!    rows are buffered until `people` is updated.
@@ -50,7 +50,7 @@
 //!   a recount apply them early.
 //! - A child table is **marked as recounted** if a recount may have seen changes that are not
 //!   applied yet. Adding those would count them twice, so its triggers temporarily recount the
-//!   affected parents instead ([`repair::recount`]).
+//!   affected parents instead ([`write::recount`]).
 //! - A rollup is **pending** until [`repair::validate`] has counted its existing rows. Meanwhile
 //!   each write recounts the affected parents.
 //!
@@ -65,12 +65,11 @@
 //! - A copy locks the key of each changed thread and each new link, before any parent row.
 //! - Under REPEATABLE READ, a value that was recomputed from the child table is checked against the
 //!   latest snapshot, and a difference raises 40001. Adding to a count or sum needs no such check.
-//!   An old snapshot can also have two parents with one key ([`repair::recount`]).
+//!   An old snapshot can also have two parents with one key ([`write::recount`]).
 //! - Creating or dropping a rollup locks both tables against writers ([`setup::attach`]).
 
 mod collations;
 mod feature;
-mod plan;
 pub mod queries;
 mod registry;
 pub mod repair;

@@ -7,11 +7,11 @@
 
 use super::collations::{self, references_by_other_collation};
 use super::queries::child_query::{ChildScan, Comparison};
+use super::queries::extreme;
 use super::queries::group::{Group, KeyColumns, LazyCheck, ParentIdentityColumn};
+use super::queries::indexes::{self, Indexes};
 use super::queries::rollup_sql::{Method, RollupSql};
-use super::setup::indexes::{self, Indexes};
 use super::spec::{Rollup, RollupKind, Rollups, Sort};
-use super::write::extreme;
 use crate::attachment::table::Table;
 use crate::error::{self, rollup as errors};
 use crate::pg::catalog::column_value::base_type;

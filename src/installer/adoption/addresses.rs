@@ -6,7 +6,7 @@
 
 use super::obstacles::count;
 use super::usage::TableUsage;
-use crate::installer::topics::definition::Module;
+use crate::installer::definition::Module;
 use crate::pg::catalog::{self, quote_qualified};
 use crate::pg::context::with_settings;
 use crate::pg::query;

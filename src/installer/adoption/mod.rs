@@ -2,7 +2,7 @@
 //!
 //! [`adopt`] determines these tables. It collects each conflict ([`obstacles`], [`clashes`],
 //! [`table_structure`], [`addresses`]) and each warning ([`dangers`], [`open_columns`], [`roles`])
-//! as a [`finding`], which [`plan`] returns for `plan_module`. [`table_access`] decides whether a
+//! as a [`finding`], which `plan_module` returns. [`table_access`] decides whether a
 //! table gets the module's policies and grants, which [`usage`] lists. [`superseded`] drops and
 //! restores the application's objects that the module replaces.
 //!
@@ -19,7 +19,6 @@ pub mod former_policies;
 pub mod moved_columns;
 pub mod obstacles;
 pub mod open_columns;
-pub mod plan;
 mod roles;
 pub mod superseded;
 pub mod table_access;

@@ -12,7 +12,7 @@ use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::facts::{FunctionHead, Grant, admits_app_role};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::sql_names::{called_in, mentions, names_in};
-use crate::installer::topics::definition;
+use crate::installer::definition;
 use crate::pg::catalog::quote_ident;
 use crate::pg::catalog::unpinned::{self, PathWarning, TableWrite};
 use pgrx::pg_sys::Oid;

@@ -9,27 +9,28 @@
 //! module can have *parts*, each of which needs the preceding ones: `spaces`, `content` and
 //! `commerce` in the module `spaces`.
 
-use super::statements;
+use super::comments::Comments;
+use super::existing::Existing;
+use super::run_scripts::ScriptRun;
 use crate::error;
 use crate::installer::adoption::adopt::{self, AdoptionState};
 use crate::installer::adoption::confirmation::RowCheck;
 use crate::installer::adoption::finding::{self, InstallFinding, refuse_obstacles};
 use crate::installer::adoption::superseded;
-use crate::installer::compare::comments::Comments;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, Touched};
 use crate::installer::compare::difference::Difference;
 use crate::installer::compare::facts::DefaultFact;
 use crate::installer::compare::kind::ObjectKind;
+use crate::installer::compare::statements;
 use crate::installer::compat;
+use crate::installer::definition::Module;
+use crate::installer::placeholders::in_schema;
 use crate::installer::registry::{self, ObjectOrigin, objects, record_objects, run};
+use crate::installer::steps::migration;
+use crate::installer::steps::rollup_triggers;
+use crate::installer::steps::scope::ChangeScope;
 use crate::installer::topics::defaults;
-use crate::installer::topics::definition::Module;
-use crate::installer::topics::existing::Existing;
-use crate::installer::topics::placeholders::in_schema;
-use crate::installer::topics::run_scripts::ScriptRun;
 use crate::installer::topics::script::Script;
-use crate::installer::upgrading::scope::ChangeScope;
-use crate::installer::upgrading::{migration, rollup_triggers};
 use crate::pg::catalog::quote_ident;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use pgrx::prelude::*;

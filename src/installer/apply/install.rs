@@ -7,20 +7,20 @@
 //! module was installed.
 
 use super::change::{Goal, ModuleChange, grant_usage};
+use super::comments::Comments;
+use super::run_scripts::ScriptRun;
 use crate::installer::adoption::finding::refuse_obstacles;
 use crate::installer::adoption::{adopt, clashes, obstacles, superseded, table_access};
-use crate::installer::compare::comments::Comments;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, Touched, describe};
 use crate::installer::compare::difference::{compare, replaced_tables};
 use crate::installer::compare::kind::ObjectKind;
+use crate::installer::definition::{self, IDENTITY, IDENTITY_SCHEMA, Module};
+use crate::installer::placeholders::SchemaNames;
 use crate::installer::registry::{self, ObjectOrigin, objects, record_objects, run};
-use crate::installer::topics::definition::{self, IDENTITY, IDENTITY_SCHEMA, Module};
-use crate::installer::topics::placeholders::SchemaNames;
-use crate::installer::topics::run_scripts::ScriptRun;
+use crate::installer::steps::migration;
+use crate::installer::steps::scope::ChangeScope;
 use crate::installer::topics::script::Script;
 use crate::installer::topics::{auth_users_copy, defaults};
-use crate::installer::upgrading::migration;
-use crate::installer::upgrading::scope::ChangeScope;
 use crate::pg::catalog::quote_ident;
 use crate::pg::owner_rights::as_state_owner;
 use crate::pg::query;

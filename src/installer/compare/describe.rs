@@ -6,7 +6,7 @@
 
 use super::kind::ObjectKind;
 use crate::error;
-use crate::installer::topics::placeholders::{SchemaNames, search_path};
+use crate::installer::placeholders::{SchemaNames, search_path};
 use crate::pg::context::with_settings;
 use crate::pg::query::{self, Cursor, Record};
 use crate::text::template;

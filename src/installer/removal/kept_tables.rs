@@ -3,13 +3,13 @@
 
 use crate::attachment::table::Table;
 use crate::attachment::trigger;
-use crate::installer::apply::statements;
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::facts::DefaultFact;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::sql_names::called_in;
+use crate::installer::compare::statements;
+use crate::installer::definition::IDENTITY_SCHEMA;
 use crate::installer::registry::{self, run};
-use crate::installer::topics::definition::IDENTITY_SCHEMA;
 use crate::pg::catalog::{self, quote_ident};
 use rustc_hash::FxHashSet;
 

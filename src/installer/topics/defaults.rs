@@ -5,10 +5,10 @@
 //! `-- Trigger: <name> ON <table>`. The owner may change or drop it, and no repair or upgrade
 //! undoes that. `remove_module` stores the trigger and drops it, and `install_module` restores it.
 
-use super::definition::Module;
-use super::placeholders::in_schema;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, Touched};
 use crate::installer::compare::kind::ObjectKind;
+use crate::installer::definition::Module;
+use crate::installer::placeholders::in_schema;
 use crate::installer::registry::{ObjectOrigin, objects, run};
 use crate::pg::catalog::{self, quote_ident};
 use crate::sql_files;

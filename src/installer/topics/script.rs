@@ -4,8 +4,8 @@
 //! `commerce` in the module `spaces`.
 
 use super::auth_users_copy;
-use super::definition::Module;
-use super::placeholders::{self, SchemaNames};
+use crate::installer::definition::Module;
+use crate::installer::placeholders::{self, SchemaNames};
 use crate::pg::catalog::quote_ident;
 use crate::pg::context::with_standard_sql;
 use crate::pg::query;

@@ -6,8 +6,8 @@ use super::locks::Locks;
 use crate::installer::apply::change::ModuleChange;
 use crate::installer::compare::describe::FactKey;
 use crate::installer::compare::kind::ObjectKind;
+use crate::installer::placeholders::in_schema;
 use crate::installer::registry::run;
-use crate::installer::topics::placeholders::in_schema;
 use pgrx::pg_sys::{LOCKMODE, Oid};
 
 pub struct LastIndexes {

@@ -3,17 +3,17 @@
 //!
 //! The plan's *repairs* are the objects that it creates or replaces.
 
-use super::migration;
 use crate::attachment::trigger_text::TriggerText;
 use crate::engines::retention::spec::Retention;
 use crate::installer::apply::change::ModuleChange;
-use crate::installer::apply::statements::qualified;
-use crate::installer::compare::comments;
+use crate::installer::apply::comments;
+use crate::installer::apply::existing::{code, scanning_feature};
 use crate::installer::compare::describe::{FactKey, Touched};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::sql_names::{is_named_after, mentions, names_in};
-use crate::installer::topics::existing::{code, scanning_feature};
-use crate::installer::topics::placeholders::in_schema;
+use crate::installer::compare::statements::qualified;
+use crate::installer::placeholders::in_schema;
+use crate::installer::steps::migration;
 use crate::pg::query::{self, Unpinned};
 use crate::pg::trees::parser::{ParsedStatement, StatementKind};
 use pgrx::pg_sys::{self, LOCKMODE, Oid};

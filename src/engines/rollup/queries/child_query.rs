@@ -6,7 +6,7 @@
 //! of all other posts. The equivalent range `post_id >= k AND post_id <= k ORDER BY post_id, y`
 //! keeps the key in the sort order, which only the index on both columns provides.
 
-use crate::engines::rollup::setup::indexes::IndexFit;
+use super::indexes::IndexFit;
 use crate::engines::rollup::spec::Sort;
 use crate::pg::catalog::operators;
 use pgrx::pg_sys::Oid;

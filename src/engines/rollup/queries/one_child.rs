@@ -6,10 +6,10 @@
 //! sum. An [`Extreme`] compares the row with a stored `min` or `max`, and the row "wins" if it
 //! replaces that value.
 
+use super::extreme::Extreme;
 use super::group::{Group, each};
 use super::rollup_sql::{Method, RollupSql};
 use crate::engines::rollup::spec::RollupKind;
-use crate::engines::rollup::write::extreme::Extreme;
 use crate::pg::catalog::operators::collate;
 use crate::pg::catalog::{Column, quote_ident};
 use pgrx::pg_sys;

@@ -3,7 +3,6 @@
 //! child table such as `likes` has the triggers that define them. A [`Group`] is the rollups that
 //! one statement recounts.
 
-use super::recount::{self, require_latest};
 use crate::attachment::check;
 use crate::attachment::feature::FeatureSpec;
 use crate::attachment::store::{self, Attachment};
@@ -14,6 +13,7 @@ use crate::engines::rollup::resolve::{find_table, groups};
 use crate::engines::rollup::spec::{Rollup, Rollups, recount_step};
 use crate::engines::rollup::write::child_triggers;
 use crate::engines::rollup::write::levels;
+use crate::engines::rollup::write::recount::{self, require_latest};
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, open};
 use crate::pg::owner_rights::as_owner;

@@ -2,7 +2,7 @@
 //! attached to the child table `likes`, only the `posts` that its rows reference are corrected.
 //! Where that is impossible, the caller recounts the whole parent table.
 
-use super::{inspect, recount};
+use super::inspect;
 use crate::attachment::table::Table;
 use crate::attachment::{check, store};
 use crate::engines::rollup::queries::changes::{self, Delta, PresentSets, row_names};
@@ -10,6 +10,7 @@ use crate::engines::rollup::queries::group::{ALL_DIGITS, Group};
 use crate::engines::rollup::resolve::groups;
 use crate::engines::rollup::spec::Rollups;
 use crate::engines::rollup::write::levels;
+use crate::engines::rollup::write::recount;
 use crate::engines::rollup::write::{child_triggers, target};
 use crate::pg::catalog::{lookup, open};
 use crate::pg::context::with_settings;

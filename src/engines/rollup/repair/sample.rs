@@ -9,7 +9,7 @@ use crate::attachment::fix::Fix;
 use crate::attachment::guard;
 use crate::attachment::table::Table;
 use crate::engines::rollup::queries::group::Group;
-use crate::engines::rollup::setup::indexes::Indexes;
+use crate::engines::rollup::queries::indexes::Indexes;
 use crate::engines::rollup::spec::{Rollup, Rollups};
 use crate::pg::catalog::{self, open};
 use crate::pg::context::with_settings;

@@ -6,7 +6,7 @@
 //! corrected parent stays correct. The same batches recount rollups that a module upgrade has
 //! changed.
 
-use super::{inspect, recount};
+use super::inspect;
 use crate::attachment::feature::TriggerArgument;
 use crate::attachment::store;
 use crate::attachment::table::Table;
@@ -16,6 +16,7 @@ use crate::engines::rollup::resolve::{find_table, groups};
 use crate::engines::rollup::spec::{Rollup, Rollups};
 use crate::engines::rollup::write::child_triggers;
 use crate::engines::rollup::write::levels;
+use crate::engines::rollup::write::recount;
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, open, quote_literal};
 use crate::pg::context::with_settings;

@@ -2,8 +2,8 @@
 //! `posts`, has the rollup column, and the child table, such as `comments`, has the aggregated
 //! rows.
 
-use super::indexes::Indexes;
 use crate::engines::rollup::queries::group::Group;
+use crate::engines::rollup::queries::indexes::Indexes;
 use crate::engines::rollup::queries::rollup_sql::Method;
 use crate::engines::rollup::registry::{self, rollups_of};
 use crate::engines::rollup::resolve::{INTEGERS, find_table, is_copy};

@@ -6,11 +6,11 @@
 //! cascades, or at the commit for `at_commit` rollups. Until then they stay in a [`row_buffer`].
 
 use super::levels::{self, AT_COMMIT, AT_ONCE, ApplyScope, ChildRows, ENGINE, buffer_for};
+use super::plan::{self, ChildPlan};
+use super::recount::{self, mark_recounted, require_latest};
 use super::target::ParentTarget;
-use crate::engines::rollup::plan::{self, ChildPlan};
 use crate::engines::rollup::queries::group::Group;
 use crate::engines::rollup::registry::has_start_trigger;
-use crate::engines::rollup::repair::recount::{self, mark_recounted, require_latest};
 use crate::pg::last_value::{self, FeatureWrite};
 use crate::pg::query;
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};

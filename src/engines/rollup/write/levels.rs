@@ -13,11 +13,11 @@
 //! A batch is the changed rows of one child table for one parent table. Ordinary rollups are
 //! updated at the end of a statement, and those with the option `at_commit` at the commit.
 
+use super::plan::{self, ChildPlan};
+use super::recount::{mark_recounted, was_recounted};
 use super::target::ParentTarget;
-use crate::engines::rollup::plan::{self, ChildPlan};
 use crate::engines::rollup::queries::changes::new_parents_name;
 use crate::engines::rollup::registry::rollups_of;
-use crate::engines::rollup::repair::recount::{mark_recounted, was_recounted};
 use crate::engines::rollup::resolve::find_table;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};

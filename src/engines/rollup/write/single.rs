@@ -6,10 +6,10 @@
 //! wait in a [`ParentQueue`], which is an advisory lock.
 
 use super::queue::{self, ParentQueue};
+use super::recount::require_latest_after_write;
 use crate::engines::rollup::queries::changes::Delta;
 use crate::engines::rollup::queries::group::Group;
 use crate::engines::rollup::queries::one_child::OneChild;
-use crate::engines::rollup::repair::recount::require_latest_after_write;
 use crate::pg::catalog::{self, Column};
 use crate::pg::query::{Connection, Statement};
 use crate::pg::rows::row_set::RowSet;

@@ -13,8 +13,8 @@
 
 use crate::engines::rollup::repair::validate::recount_batch;
 use crate::engines::rollup::spec::recount_step;
+use crate::installer::placeholders::in_schema;
 use crate::installer::registry::run;
-use crate::installer::topics::placeholders::in_schema;
 use crate::pg::query::{self, Uncached, Unpinned};
 use crate::pg::transaction::batch::run_unless_blocked;
 use crate::state::module_run::{ModuleRun, RunKind, RunOutcome};

@@ -12,13 +12,13 @@
 
 use crate::attachment::trigger_text::TriggerText;
 use crate::error;
-use crate::installer::apply::statements;
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::difference::{Deviation, Difference, has_object};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::sql_names::mentions;
+use crate::installer::compare::statements;
+use crate::installer::placeholders::{in_schema, without_directive};
 use crate::installer::registry::{ObjectOrigin, objects, run};
-use crate::installer::topics::placeholders::{in_schema, without_directive};
 use crate::pg::catalog::quote_ident;
 use pgrx::prelude::*;
 use std::collections::HashSet;

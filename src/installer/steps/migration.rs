@@ -15,12 +15,12 @@
 
 use super::catch_up;
 use crate::engines::benchmark::changes::missed_withdrawals;
-use crate::installer::apply::statements::callable;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, describe};
 use crate::installer::compare::kind::ObjectKind;
+use crate::installer::compare::statements::callable;
+use crate::installer::definition::{Module, VERSION};
+use crate::installer::placeholders::{SchemaNames, in_schema};
 use crate::installer::registry::{self, ObjectOrigin, objects, record_objects, run};
-use crate::installer::topics::definition::{Module, VERSION};
-use crate::installer::topics::placeholders::{SchemaNames, in_schema};
 use crate::pg::catalog::{self, lookup, quote_ident};
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights::{as_owner, engine_owners};

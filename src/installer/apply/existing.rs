@@ -7,11 +7,11 @@
 
 use crate::attachment::trigger_text::TriggerText;
 use crate::engines;
-use crate::installer::apply::statements::qualified;
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::sql_names::{mentions, names_in, prefixes};
-use crate::installer::upgrading::scope::ChangeScope;
+use crate::installer::compare::statements::qualified;
+use crate::installer::steps::scope::ChangeScope;
 use crate::pg::catalog::quote_ident;
 use crate::pg::trees::parser::{ParsedStatement, StatementKind};
 use rustc_hash::FxHashSet;

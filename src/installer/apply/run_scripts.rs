@@ -4,13 +4,13 @@
 //! the *table rules*.
 
 use super::existing::{ACCESS_AND_TRIGGERS, Existing, code};
-use super::placeholders::{self, SchemaNames, search_path};
-use super::script::Script;
 use crate::engines::rollup::setup::exact::ExactCalls;
 use crate::installer::adoption::adopt;
 use crate::installer::compare::describe::FactKey;
 use crate::installer::compare::kind::ObjectKind;
+use crate::installer::placeholders::{self, SchemaNames, search_path};
 use crate::installer::registry::run;
+use crate::installer::topics::script::Script;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::with_settings;
 use crate::pg::query;

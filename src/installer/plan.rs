@@ -1,17 +1,17 @@
 //! Implements `plan_module()`, which lists what an installation would do and changes nothing.
 
-use super::adopt::AdoptionState;
-use super::confirmation::RowCheck;
-use super::finding::{InstallEffect, InstallFinding};
-use super::{obstacles, superseded};
-use crate::installer::apply::install::{
+use super::adoption::adopt::AdoptionState;
+use super::adoption::confirmation::RowCheck;
+use super::adoption::finding::{InstallEffect, InstallFinding};
+use super::adoption::{obstacles, superseded};
+use super::apply::install::{
     check_schema_name, expected_definition, prepare, schema_exists, wanted_parts,
 };
-use crate::installer::compare::describe::{FactKey, SchemaDescription, describe};
-use crate::installer::compare::difference::compare;
-use crate::installer::compare::kind::ObjectKind;
-use crate::installer::registry;
-use crate::installer::topics::definition::{IDENTITY_SCHEMA, Module};
+use super::compare::describe::{FactKey, SchemaDescription, describe};
+use super::compare::difference::compare;
+use super::compare::kind::ObjectKind;
+use super::definition::{IDENTITY_SCHEMA, Module};
+use super::registry;
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights::as_state_owner;
 use crate::pg::transaction::subtransaction::{attempt, message, run_and_roll_back, sql_error_code};

@@ -2,12 +2,12 @@
 //! prepared statements. If `posts.like_count` counts `likes`, then `likes` is the child table and
 //! `posts` is the parent table.
 
-use super::queries::changes::row_names;
-use super::registry::{has_start_trigger, rollups_of};
-use super::resolve::{find_table, groups, is_partition};
-use super::spec::Rollups;
-use super::write::target::ParentTarget;
+use super::target::ParentTarget;
 use crate::attachment::argument;
+use crate::engines::rollup::queries::changes::row_names;
+use crate::engines::rollup::registry::{has_start_trigger, rollups_of};
+use crate::engines::rollup::resolve::{find_table, groups, is_partition};
+use crate::engines::rollup::spec::Rollups;
 use crate::error;
 use crate::pg::catalog::trigger_cache::{Cacheable, Cached, TriggerCache};
 use crate::pg::catalog::{self, qualified_name};

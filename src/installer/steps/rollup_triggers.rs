@@ -9,8 +9,8 @@ use crate::engines::rollup::spec::{CHILD, PARENT};
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::rollup_list;
+use crate::installer::placeholders::in_schema;
 use crate::installer::registry::{ObjectOrigin, objects, run};
-use crate::installer::topics::placeholders::in_schema;
 use crate::pg::catalog::quote_ident;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -2,10 +2,10 @@
 //! PostGraphile. The module's own texts are recorded in `community_state`, and a comment that
 //! differs from its recorded text is the application's.
 
-use super::describe::{FactKey, SchemaDescription};
-use super::kind::ObjectKind;
+use super::existing::code;
+use crate::installer::compare::describe::{FactKey, SchemaDescription};
+use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry::{ObjectOrigin, objects, record_objects, run};
-use crate::installer::topics::existing::code;
 use crate::pg::catalog::quote_literal;
 use crate::pg::query;
 use crate::pg::trees::parser::ParsedStatement;

@@ -1,11 +1,11 @@
 //! Builds the statements that repair or drop one object of a module, such as a constraint or a
 //! grant. They use unqualified names, so run them with the module's schemas on the search path.
 
-use crate::installer::compare::describe::{FactKey, SchemaDescription};
-use crate::installer::compare::difference::{Deviation, Difference};
-use crate::installer::compare::facts::{DefaultFact, Grant};
-use crate::installer::compare::kind::ObjectKind;
-use crate::installer::compare::value_list;
+use super::describe::{FactKey, SchemaDescription};
+use super::difference::{Deviation, Difference};
+use super::facts::{DefaultFact, Grant};
+use super::kind::ObjectKind;
+use super::value_list;
 use crate::pg::catalog::quote_ident;
 
 /// Returns the statement that gives an object its expected definition. Returns `None` if the

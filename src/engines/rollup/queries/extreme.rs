@@ -6,7 +6,7 @@
 //! changes neither, whether it is inserted or deleted. So the stored maximum, an "extreme", decides
 //! both rollups. Like adding to a sum, the comparison is safe once the parent row is locked.
 
-use crate::engines::rollup::queries::rollup_sql::RollupSql;
+use super::rollup_sql::RollupSql;
 use crate::engines::rollup::spec::{Rollup, RollupKind};
 use crate::pg::catalog::column_value::base_type;
 use crate::pg::catalog::constraints;
