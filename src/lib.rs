@@ -14,6 +14,7 @@
 //! - [`status`]: `status()`, `maintain()` and `metrics()`.
 //! - [`state`]: the bookkeeping tables in schema `community_state`.
 //! - [`functions`]: stateless SQL functions, such as those for search.
+//! - [`removed`]: stubs for the functions that only earlier releases implement.
 //! - [`text`]: string functions that need no server.
 //! - [`pg`]: calls to PostgreSQL's C functions.
 //! - [`error`]: the SQLSTATE, message and hint of each error.
@@ -34,6 +35,7 @@ mod engines;
 mod error;
 mod functions;
 mod installer;
+mod removed;
 mod settings;
 mod sql_files;
 mod state;

@@ -1,4 +1,4 @@
--- Prints the routines of :schema that SQL can call, as a JSON array. Trigger functions and steps of aggregates are left out.
+-- Prints the routines of :schema that SQL can call, as a JSON array. Trigger functions, steps of aggregates and stubs are left out.
 SELECT coalesce(json_agg(routine ORDER BY name COLLATE "C", signature COLLATE "C"), '[]') FROM (
     SELECT p.proname::text AS name,
            format('%s%s(%s)', CASE p.prokind WHEN 'p' THEN 'CALL ' WHEN 'a' THEN 'aggregate ' END, p.proname,
@@ -22,5 +22,6 @@ SELECT coalesce(json_agg(routine ORDER BY name COLLATE "C", signature COLLATE "C
               AND g.grantee::regrole::text <> 'pg_database_owner') AS callers
     FROM pg_proc p
     WHERE p.pronamespace = :'schema'::regnamespace
+      AND coalesce(obj_description(p.oid, 'pg_proc'), '') NOT LIKE 'Removed.%'
       AND NOT (p.proargtypes::oid[] || p.prorettype) && '{internal,cstring,trigger,event_trigger}'::regtype[]::oid[]
 ) AS routine;

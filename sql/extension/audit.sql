@@ -194,11 +194,6 @@ SELECT community_core.seal_audit_shape();
 SELECT count(*) AS faults FROM community_core.verify_audit('staff_actions');
 $$;
 
-COMMENT ON FUNCTION audit_before_ddl(regclass) IS
-'Internal. Remembers a log or an audited table before DDL. For the event triggers. target: of the caller''s. Volatile. Errors: 42501. Example: SELECT community_core.audit_before_ddl(''staff_actions'')';
-COMMENT ON FUNCTION audit_after_ddl(regclass) IS
-'Internal. Seals what has changed since audit_before_ddl, or refuses it. For the event triggers. target: of the caller''s. Volatile. Errors: 0A000, 42501. Example: SELECT community_core.audit_after_ddl(''staff_actions'')';
-
 COMMENT ON FUNCTION erase_audit_actor(text, regclass) IS
 $$Erases a person whose id is a number or a string, as `erase_audit_subject` does for a uuid.
 

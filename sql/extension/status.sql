@@ -168,8 +168,6 @@ $$;
 
 COMMENT ON FUNCTION run_maintenance_task(text) IS
 'Internal. Runs one of maintenance_tasks() and records when it ended and what it found, a failure included. Returns whether all was well. Volatile. Errors: 22004, 42501. Example: SELECT community_core.run_maintenance_task(''SELECT * FROM community_core.verify_audit()'')';
-COMMENT ON FUNCTION run_maintenance_batch(text) IS
-'Internal. As run_maintenance_task, but returns whether the task works in batches and has more to do. For maintain() of earlier releases. Volatile. Errors: 22004, 42501. Example: SELECT community_core.run_maintenance_batch(''SELECT * FROM community_core.verify_audit()'')';
 
 COMMENT ON FUNCTION side_tables() IS
 $$Lists the tables that engines keep beside the caller's tables.

@@ -59,6 +59,9 @@ pub fn report(
 }
 
 errors! {
+    removed_function(name: &str, hint: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
+        "function community_core.{name} has been removed",
+        "{hint}";
     not_owner(table: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "must be owner of table {table}",
         "Run this as the owner of {table} or as a superuser.";

@@ -41,27 +41,18 @@ fn maintenance_tasks() -> SetOfIterator<'static, String> {
     SetOfIterator::new(tasks.into_iter().map(|task| task.statement))
 }
 
+/// Executes one task's statement outside `maintain()`, and records its result or error in
+/// `community_state.maintenance`.
 #[pg_extern]
 fn run_maintenance_task(task: Option<&str>) -> bool {
     let _snapshot = Snapshot::PerQuery.enter();
-    !matches!(run_alone(required(task, "task")), TaskOutcome::Problem(_))
-}
-
-#[pg_extern]
-fn run_maintenance_batch(task: Option<&str>) -> bool {
-    let _snapshot = Snapshot::PerQuery.enter();
-    matches!(run_alone(required(task, "task")), TaskOutcome::HasMore)
-}
-
-/// Executes one task's statement outside `maintain()`, and records its result or error in
-/// `community_state.maintenance`.
-fn run_alone(statement: &str) -> TaskOutcome {
+    let statement = required(task, "task");
     as_state_owner(|| {
         crate::state::restore::refuse_if_running();
         crate::state::take_over();
         let outcome = attempt(|| Task::named(statement).run_statement());
         let outcome = outcome.unwrap_or_else(|failure| TaskOutcome::Problem(message(&failure)));
         progress::finish(statement, outcome.problem());
-        outcome
+        outcome.problem().is_none()
     })
 }

@@ -102,7 +102,6 @@ extension_sql_file!(
         maintenance::continue_maintenance,
         maintenance::maintenance_tasks,
         maintenance::run_maintenance_task,
-        maintenance::run_maintenance_batch,
         side_tables::side_tables,
         side_tables::protect_side_tables
     ]

@@ -137,22 +137,6 @@ fn seal_audit_shape(log: default!(Option<Regclass>, "NULL")) {
     }
 }
 
-#[pg_extern]
-fn audit_before_ddl(target: Regclass) {
-    let _snapshot = Snapshot::PerQuery.enter();
-    catalog::require_owner(&target.open());
-    recording::follow_log::before(target.oid());
-    recording::follow::before(target.oid());
-}
-
-#[pg_extern]
-fn audit_after_ddl(target: Regclass) {
-    let _snapshot = Snapshot::PerQuery.enter();
-    catalog::require_owner(&target.open());
-    recording::follow_log::after(target.oid());
-    recording::follow::after(target.oid());
-}
-
 #[pg_extern(stable)]
 fn verify_audit(
     log: default!(Option<Regclass>, "NULL"),
@@ -374,8 +358,6 @@ extension_sql_file!(
         stop_audit_changes,
         drop_audit_log,
         seal_audit_shape,
-        audit_before_ddl,
-        audit_after_ddl,
         erase_audit_actor,
         history::audit_history,
         history::audit_row_at,

@@ -29,7 +29,7 @@ CALL community_core.maintain();
 SELECT test.holds(every(error ~ 'batches')) FROM test.runs WHERE kind = 'catch_up';
 SELECT test.equal(test.metric('level', 'catch_up'), 2);
 CREATE TABLE batches (position text);
-SELECT test.holds(community_core.run_maintenance_batch(max(task))) FROM community_core.maintenance_tasks() AS task WHERE task ~ 'catch_up';
+SELECT test.holds(community_core.run_maintenance_task(max(task))) FROM community_core.maintenance_tasks() AS task WHERE task ~ 'catch_up';
 SELECT test.equal(test.metric('migration_end_seconds', 'catch_up'), NULL);
 CALL community_core.catch_up();
 SELECT test.equal(test.metric('migration_rows', 'catch_up'), 3);

@@ -1,0 +1,27 @@
+//! Stubs for the C functions that earlier releases had.
+//!
+//! A released signature and its C symbol must exist in every later release. A dump names each
+//! routine in a GRANT, and its restore would stop at a missing one. Older update scripts and
+//! `pg_upgrade` create functions from the symbols. `sql/extension/removed.sql` has the signatures.
+
+use crate::error;
+use pgrx::prelude::*;
+
+/// Exports the symbol `<name>_wrapper` for each entry of the form `name => "hint";`. A stub reads no
+/// argument and never returns, so it fits any signature.
+macro_rules! stubs {
+    ($($name:ident => $hint:literal;)*) => {$(
+        #[pg_extern(sql = false)]
+        fn $name() {
+            error::raise(error::removed_function(stringify!($name), $hint));
+        }
+    )*};
+}
+
+stubs! {
+    audit_after_ddl => "Call community_core.seal_audit_shape() instead.";
+    audit_before_ddl => "Call community_core.seal_audit_shape() after the schema change instead.";
+    run_maintenance_batch => "Run CALL community_core.maintain() instead.";
+}
+
+extension_sql_file!("../sql/extension/removed.sql", name = "removed");
