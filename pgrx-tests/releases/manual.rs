@@ -47,13 +47,20 @@ fn a_correction_replaces_the_output_of_its_block() {
 }
 
 #[test]
-#[should_panic(expected = "a correction has a line, a reason and a text block")]
+fn an_upgrade_step_replaces_the_statements_of_its_block() {
+    let blocks = corrected_blocks(MANUAL, "\n## Line 1\nA step.\n```sql\nSELECT 2 - 1;\n```\n");
+    assert_eq!(blocks[0].sql, "SELECT 2 - 1;\n");
+    assert_eq!(blocks[0].output.as_deref(), Some("1\n"));
+}
+
+#[test]
+#[should_panic(expected = "a correction has a line, a reason and a block")]
 fn a_correction_without_a_reason_is_refused() {
     corrected_blocks(MANUAL, "\n## Line 1\n\n```text\n2\n```\n");
 }
 
 #[test]
-#[should_panic(expected = "no block with an output at line 2")]
+#[should_panic(expected = "no block at line 2")]
 fn a_correction_of_no_block_is_refused() {
     corrected_blocks(MANUAL, "\n## Line 2\nIt was wrong.\n```text\n2\n```\n");
 }

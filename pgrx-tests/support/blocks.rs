@@ -58,17 +58,33 @@ pub fn parse(page: &str) -> Result<Vec<Block>, String> {
     Ok(found)
 }
 
-/// Returns the outputs of a list of corrections, each with the line of its block in the stored manual.
-fn corrections(list: &str) -> Vec<(usize, String)> {
+/// Replaces parts of one block of a stored manual.
+struct Correction {
+    line: usize,
+    /// The block's statements after an upgrade step.
+    sql: Option<String>,
+    output: Option<String>,
+}
+
+fn corrections(list: &str) -> Vec<Correction> {
     let correction = |section: &str| {
-        let (line, rest) = section.split_once('\n')?;
-        let (reason, rest) = rest.split_once("```text\n")?;
-        let (output, _) = rest.split_once("```")?;
-        let line = line.parse().ok()?;
-        (!reason.trim().is_empty()).then(|| (line, output.to_owned()))
+        let (line, rest) = section.split_once('
+')?;
+        let (reason, _) = rest.split_once("```")?;
+        let fenced = |fence: &str| Some(rest.split_once(fence)?.1.split_once("```")?.0.to_owned());
+        let correction = Correction {
+            line: line.parse().ok()?,
+            sql: fenced("```sql
+"),
+            output: fenced("```text
+"),
+        };
+        let has_block = correction.sql.is_some() || correction.output.is_some();
+        (has_block && !reason.trim().is_empty()).then_some(correction)
     };
-    let sections = list.split("\n## Line ").skip(1);
-    let expected = "a correction has a line, a reason and a text block";
+    let sections = list.split("
+## Line ").skip(1);
+    let expected = "a correction has a line, a reason and a block";
     sections
         .map(|section| correction(section).unwrap_or_else(|| panic!("{expected}: {section}")))
         .collect()
@@ -76,11 +92,15 @@ fn corrections(list: &str) -> Vec<(usize, String)> {
 
 pub fn corrected_blocks(manual: &str, list: &str) -> Vec<Block> {
     let mut blocks = parse(manual).expect("a stored manual");
-    for (line, output) in corrections(list) {
+    for Correction { line, sql, output } in corrections(list) {
         let block = blocks.iter_mut().find(|block| block.line == line);
-        let stored = block.and_then(|block| block.output.as_mut());
-        let stored = stored.unwrap_or_else(|| panic!("no block with an output at line {line}"));
-        *stored = output;
+        let block = block.unwrap_or_else(|| panic!("no block at line {line}"));
+        if let Some(sql) = sql {
+            block.sql = sql;
+        }
+        if output.is_some() {
+            block.output = output;
+        }
     }
     blocks
 }
