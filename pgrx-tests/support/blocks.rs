@@ -68,22 +68,18 @@ struct Correction {
 
 fn corrections(list: &str) -> Vec<Correction> {
     let correction = |section: &str| {
-        let (line, rest) = section.split_once('
-')?;
+        let (line, rest) = section.split_once('\n')?;
         let (reason, _) = rest.split_once("```")?;
         let fenced = |fence: &str| Some(rest.split_once(fence)?.1.split_once("```")?.0.to_owned());
         let correction = Correction {
             line: line.parse().ok()?,
-            sql: fenced("```sql
-"),
-            output: fenced("```text
-"),
+            sql: fenced("```sql\n"),
+            output: fenced("```text\n"),
         };
         let has_block = correction.sql.is_some() || correction.output.is_some();
         (has_block && !reason.trim().is_empty()).then_some(correction)
     };
-    let sections = list.split("
-## Line ").skip(1);
+    let sections = list.split("\n## Line ").skip(1);
     let expected = "a correction has a line, a reason and a block";
     sections
         .map(|section| correction(section).unwrap_or_else(|| panic!("{expected}: {section}")))
