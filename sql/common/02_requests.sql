@@ -1,4 +1,17 @@
--- The network address of a request's client.
+-- The caller of a request, and the network address of its client.
+
+-- Policies and SECURITY DEFINER functions call this instead of auth.uid(), because Supabase gives
+-- an anonymous sign-in an id and the role authenticated. A PL/pgSQL function that runs as the caller
+-- cannot name the private schema, so it relies on the policies of the tables that it reads.
+CREATE OR REPLACE FUNCTION @private@.caller_id() RETURNS uuid
+LANGUAGE plpgsql STABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN CASE WHEN NOT community_core.is_anonymous_guest() THEN auth.uid() END;
+END;
+$$;
+COMMENT ON FUNCTION @private@.caller_id() IS
+    'Internal. Returns the id of the signed-in caller, or NULL for a guest. An anonymous sign-in is a guest unless community_core.allow_anonymous_sign_ins is on. Stable.';
+GRANT EXECUTE ON FUNCTION @private@.caller_id() TO anon, authenticated, service_role;
 
 -- Each proxy appends the address that called it, so the client can invent all entries before those
 -- of the trusted proxies. Any client of SQL can set request.headers to anything. A write must not
