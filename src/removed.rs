@@ -22,6 +22,12 @@ stubs! {
     audit_after_ddl => "Call community_core.seal_audit_shape() instead.";
     audit_before_ddl => "Call community_core.seal_audit_shape() after the schema change instead.";
     run_maintenance_batch => "Run CALL community_core.maintain() instead.";
+
+    // These four are written in SQL now, so only a database that awaits its update calls the stubs.
+    create_average => "ALTER EXTENSION community_core UPDATE";
+    create_counter => "ALTER EXTENSION community_core UPDATE";
+    create_sum => "ALTER EXTENSION community_core UPDATE";
+    drop_counter => "ALTER EXTENSION community_core UPDATE";
 }
 
 extension_sql_file!("../sql/extension/removed.sql", name = "removed");

@@ -1,27 +1,63 @@
--- Overloads of the counter functions for keys of one column. They call the functions with arrays:
--- string_to_array makes an array of one element, or NULL of NULL.
+-- Shorthands for create_rollup and drop_rollup. Each has one form for a composite key, and one for a
+-- single column, from which string_to_array makes an array of one element, or NULL of NULL.
+-- The create functions have no search path of their own, because a filter is resolved under the caller's.
 
 CREATE FUNCTION create_counter(
-    child regclass, child_key text, parent regclass, counter text, filter text DEFAULT NULL, parent_key text DEFAULT 'id')
+    child regclass, child_keys text[], parent regclass, counter text, parent_keys text[], filter text DEFAULT NULL)
+RETURNS void LANGUAGE sql AS $$
+    SELECT community_core.create_rollup(parent, counter, 'count(*)', child, child_keys, parent_keys, filter)
+$$;
+
+CREATE FUNCTION create_counter(
+    child regclass, child_key text, parent regclass, counter text, filter text DEFAULT NULL, parent_key text DEFAULT NULL)
 RETURNS void LANGUAGE sql AS $$
     SELECT community_core.create_counter(child, pg_catalog.string_to_array(child_key, ''), parent, counter,
                                          pg_catalog.string_to_array(parent_key, ''), filter)
 $$;
 
 CREATE FUNCTION create_sum(
+    child regclass, child_keys text[], value text, parent regclass, sum text, parent_keys text[], filter text DEFAULT NULL)
+RETURNS void LANGUAGE sql AS $$
+    SELECT community_core.create_rollup(parent, sum, pg_catalog.format('sum(t.%I)', value), child, child_keys, parent_keys, filter)
+$$;
+
+CREATE FUNCTION create_sum(
     child regclass, child_key text, value text, parent regclass, sum text, filter text DEFAULT NULL,
-    parent_key text DEFAULT 'id')
+    parent_key text DEFAULT NULL)
 RETURNS void LANGUAGE sql AS $$
     SELECT community_core.create_sum(child, pg_catalog.string_to_array(child_key, ''), value, parent, sum,
                                      pg_catalog.string_to_array(parent_key, ''), filter)
 $$;
 
 CREATE FUNCTION create_average(
+    child regclass, child_keys text[], value text, parent regclass, average text, parent_keys text[],
+    count text DEFAULT NULL, filter text DEFAULT NULL)
+RETURNS void LANGUAGE sql AS $$
+    SELECT community_core.create_rollup(parent, count, pg_catalog.format('count(t.%I)', value), child, child_keys, parent_keys, filter)
+    WHERE count IS NOT NULL;
+    SELECT community_core.create_rollup(parent, average, pg_catalog.format('avg(t.%I)', value), child, child_keys, parent_keys, filter)
+$$;
+
+CREATE FUNCTION create_average(
     child regclass, child_key text, value text, parent regclass, average text, count text DEFAULT NULL,
-    filter text DEFAULT NULL, parent_key text DEFAULT 'id')
+    filter text DEFAULT NULL, parent_key text DEFAULT NULL)
 RETURNS void LANGUAGE sql AS $$
     SELECT community_core.create_average(child, pg_catalog.string_to_array(child_key, ''), value, parent, average,
                                          pg_catalog.string_to_array(parent_key, ''), count, filter)
+$$;
+
+-- A migration that names another child or key must not drop the column's present rollup.
+CREATE FUNCTION drop_counter(child regclass, child_keys text[], parent regclass, counter text)
+RETURNS void STRICT LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF EXISTS (SELECT FROM community_core.rollups(drop_counter.parent) r
+               WHERE r.column_name = counter AND (r.child::regclass, r.child_key) <> (drop_counter.child, child_keys)) THEN
+        RAISE undefined_object USING
+            MESSAGE = format('column "%s" of %s counts no rows of %s by this key', counter, parent, child),
+            HINT = 'SELECT * FROM community_core.rollups()';
+    END IF;
+    PERFORM community_core.drop_rollup(parent, counter);
+END
 $$;
 
 CREATE FUNCTION drop_counter(child regclass, child_key text, parent regclass, counter text)
@@ -32,8 +68,8 @@ $$;
 COMMENT ON FUNCTION create_counter(regclass, text, regclass, text, text, text) IS
 $$Keeps a column of a parent table equal to the number of its child rows.
 
-Existing rows are counted too. Calling it again repairs the counter. Unlike `create_rollup`, it does not protect the column
-from direct writes.
+It calls `create_rollup` with the aggregate `count(*)` and the default options, so direct writes to the column are
+ignored. Calling it again repairs the counter.
 
 Arguments:
 - child: The table whose rows are counted.
@@ -41,19 +77,10 @@ Arguments:
 - parent: The table that stores the value.
 - counter: The parent's column for the count.
 - filter: A condition on the child's columns. Only matching rows are counted. NULL counts all rows.
-- parent_key: The unique column of the parent that `child_key` refers to.
+- parent_key: The unique column of the parent that `child_key` refers to. NULL means the column that the foreign key
+  references, or else `id`.
 
-Errors:
-- 0A000: A table takes part in inheritance, or has ON COMMIT DELETE ROWS.
-- 22004: A required argument is NULL.
-- 22023: The column does not start at 0.
-- 40001: Under REPEATABLE READ, another transaction has written newer rows.
-- 42501: The caller does not own both tables.
-- 42703: A column does not exist.
-- 42710: The column already counts other rows.
-- 42804: A column has the wrong type.
-- 42830: The parent's key is not unique.
-- 42P17: The filter is not immutable.
+Errors: Those of `create_rollup`.
 
 Example:
 SELECT community_core.create_counter('comments', 'post_id', 'posts', 'comment_count', filter => 'deleted_at IS NULL');
@@ -143,7 +170,7 @@ $$;
 COMMENT ON FUNCTION drop_counter(regclass, text, regclass, text) IS
 $$Removes a counter, sum or average. The column keeps its last values.
 
-A call with a NULL argument does nothing.
+It calls `drop_rollup`. A call with a NULL argument does nothing.
 
 Arguments:
 - child, child_key, parent: As in the call that created it.
@@ -243,6 +270,6 @@ SELECT community_core.recount_counters('posts', 10000);
 $$;
 
 COMMENT ON FUNCTION maintain_counter() IS
-'Trigger function of a counter''s child. create_counter attaches it.';
+'Trigger function of a counter''s child. create_rollup attaches it.';
 COMMENT ON FUNCTION maintain_new_parent() IS
-'Trigger function of a counter''s parent, which protects rollup columns and recounts rows that are new or have a new key. create_counter attaches it.';
+'Trigger function of a counter''s parent, which protects rollup columns and recounts rows that are new or have a new key. create_rollup attaches it.';

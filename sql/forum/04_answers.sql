@@ -110,11 +110,10 @@ GRANT EXECUTE ON FUNCTION author(community_post_replies) TO authenticated, servi
 CREATE INDEX community_post_replies_content_idx ON community_post_replies
     USING gin (community_core.search_vector('english', NULL, content));
 
-SELECT community_core.create_counter('community_post_likes', 'post_id',
-                                     'community_posts', 'likes_count');
-SELECT community_core.create_counter('community_post_replies', 'post_id',
-                                     'community_posts', 'replies_count',
-                                     filter => 'deleted_at IS NULL');
+SELECT community_core.create_rollup('community_posts', 'likes_count', 'count(*)', 'community_post_likes',
+    child_key => '{post_id}', parent_key => '{id}');
+SELECT community_core.create_rollup('community_posts', 'replies_count', 'count(*)', 'community_post_replies',
+    child_key => '{post_id}', parent_key => '{id}', filter => 'deleted_at IS NULL');
 
 -- A missing post and another person's post raise the same error, so that the error does not reveal
 -- whether a deleted post exists.

@@ -38,8 +38,8 @@ CREATE INDEX resource_downloads_ip_address_idx ON resource_downloads (ip_address
 CREATE POLICY resource_downloads_select_own ON resource_downloads
     FOR SELECT TO authenticated USING (user_id = (SELECT auth.uid()));
 
-SELECT community_core.create_counter('resource_downloads', 'resource_id',
-                                     'community_resources', 'download_count');
+SELECT community_core.create_rollup('community_resources', 'download_count', 'count(*)', 'resource_downloads',
+    child_key => '{resource_id}', parent_key => '{id}');
 
 -- When an account is deleted, the foreign key only sets user_id to NULL. This erases the other
 -- columns that identify the person.

@@ -60,5 +60,5 @@ Example:
 SELECT r.rating, n.display_name FROM resource_ratings r, author(r) n;$$;
 GRANT EXECUTE ON FUNCTION author(resource_ratings) TO authenticated, service_role;
 
-SELECT community_core.create_average('resource_ratings', 'resource_id', 'rating',
-                                     'community_resources', 'rating');
+SELECT community_core.create_rollup('community_resources', 'rating', 'avg(rating)', 'resource_ratings',
+    child_key => '{resource_id}', parent_key => '{id}');

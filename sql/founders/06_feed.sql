@@ -243,10 +243,10 @@ CREATE OR REPLACE TRIGGER social_feed_reactions_refuse_blocked
     BEFORE INSERT ON social_feed_reactions FOR EACH ROW WHEN (auth.uid() IS NOT NULL)
     EXECUTE FUNCTION refuse_blocked_answer();
 
-SELECT community_core.create_counter('social_feed_reactions', 'post_id',
-                                     'social_feed_posts', 'reaction_count');
-SELECT community_core.create_counter('social_feed_comments', 'post_id',
-                                     'social_feed_posts', 'comment_count');
+SELECT community_core.create_rollup('social_feed_posts', 'reaction_count', 'count(*)', 'social_feed_reactions',
+    child_key => '{post_id}', parent_key => '{id}');
+SELECT community_core.create_rollup('social_feed_posts', 'comment_count', 'count(*)', 'social_feed_comments',
+    child_key => '{post_id}', parent_key => '{id}');
 
 -- Supabase Realtime reports deleted rows, but not a row that the subscriber may no longer read. So
 -- clients learn from this table that a post has become private.

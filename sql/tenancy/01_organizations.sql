@@ -180,6 +180,5 @@ CREATE OR REPLACE TRIGGER organizations_keep_an_admin
     WHEN (OLD.admin_count > 0 AND NEW.admin_count = 0)
     EXECUTE FUNCTION keep_an_admin();
 
-SELECT community_core.create_counter('@schema@.organization_members', 'organization_id',
-                                     '@schema@.organizations', 'admin_count',
-                                     filter => $$role = 'admin'$$);
+SELECT community_core.create_rollup('@schema@.organizations', 'admin_count', 'count(*)', '@schema@.organization_members',
+    child_key => '{organization_id}', parent_key => '{id}', filter => $$role = 'admin'$$);

@@ -44,8 +44,8 @@ CREATE POLICY revenue_delete_admins ON revenue
 SELECT community_core.protect_columns('revenue', immutable => '{organization_id}',
     server => '{created_at}');
 
-SELECT community_core.create_sum('@schema@.revenue', 'customer_id', 'amount',
-                                 '@schema@.customers', 'total_revenue');
+SELECT community_core.create_rollup('@schema@.customers', 'total_revenue', 'sum(amount)', '@schema@.revenue',
+    child_key => '{customer_id}', parent_key => '{id}');
 CREATE INDEX revenue_last_purchase_idx
     ON revenue (customer_id, (date::timestamp AT TIME ZONE 'UTC')) WHERE amount > 0;
 -- Both rollups have the same key, so a sale updates its customer once, and the log gets one entry.

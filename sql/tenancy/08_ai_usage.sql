@@ -97,8 +97,8 @@ COMMENT ON FUNCTION @private@.derive_usage_months() IS
 -- Runs before the budget's trigger exists, because past months may have cost more.
 SELECT @private@.derive_usage_months();
 
-SELECT community_core.create_sum('@schema@.ai_usage_log', 'month_id', 'cost_usd',
-                                 '@schema@.ai_usage_months', 'cost_usd');
+SELECT community_core.create_rollup('@schema@.ai_usage_months', 'cost_usd', 'sum(cost_usd)', '@schema@.ai_usage_log',
+    child_key => '{month_id}', parent_key => '{id}');
 
 -- The month's row is locked while its sum changes, so concurrent queries cannot exceed the budget
 -- together.

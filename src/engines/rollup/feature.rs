@@ -6,7 +6,7 @@ use super::registry;
 use super::repair::{inspect, partition_rows};
 use super::resolve::find_table;
 use super::setup::{attach, checks};
-use super::spec::{CHILD, Children, PARENT, PROTECT, Rollup, RollupKind, Rollups};
+use super::spec::{CHILD, Children, PARENT, PROTECT, Rollup, Rollups};
 use super::write::levels;
 use crate::attachment::feature::{
     DdlChange, DerivedData, Engine, FeatureHooks, FeatureSpec, UnseenChange,
@@ -64,29 +64,10 @@ impl FeatureSpec for Rollups {
             .try_for_each(|rollup| checks::check_rollup(check, rollup))
     }
 
-    fn detach_call(&self, table: &Table) -> String {
+    fn detach_call(&self, _table: &Table) -> String {
         let calls = self.counters.iter().map(|rollup| {
-            let key: Vec<_> = rollup
-                .key
-                .iter()
-                .map(|(child, _)| quote_literal(child))
-                .collect();
-            let key = match &key[..] {
-                [one] => one.clone(),
-                _ => format!("ARRAY[{}]", key.join(", ")),
-            };
             let [parent, column] = [&rollup.parent, &rollup.column].map(|name| quote_literal(name));
-
-            if rollup.protect
-                || rollup.kind.selects_one_row()
-                || rollup.kind == RollupKind::Distinct
-            {
-                return format!("drop_rollup({parent}, {column})");
-            }
-            format!(
-                "drop_counter({}, {key}, {parent}, {column})",
-                table.literal()
-            )
+            format!("drop_rollup({parent}, {column})")
         });
         calls.collect::<Vec<_>>().join(", community_core.")
     }

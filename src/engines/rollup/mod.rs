@@ -3,9 +3,9 @@
 //! from scratch.
 //!
 //! The JSON argument of the child table's triggers defines its rollups ([`spec`]). [`rollups`] has
-//! the SQL functions for all aggregates, and this file has the older ones, such as
-//! `create_counter`, `create_sum` and `verify_counters`. [`setup`] creates and drops the triggers,
-//! and [`repair`] verifies and corrects stored values.
+//! the SQL functions that create and drop them, and this file has the trigger functions and those
+//! that verify them. [`setup`] creates and drops the triggers, and [`repair`] verifies and corrects
+//! stored values.
 //!
 //! # The phases of one write
 //!
@@ -79,17 +79,13 @@ pub mod setup;
 pub mod spec;
 pub mod write;
 
-use self::spec::{Rollup, RollupKind};
 use crate::error::{self, required, rollup as errors};
-use crate::pg::arguments::{Regclass, Texts};
-use crate::pg::catalog;
+use crate::pg::arguments::Regclass;
 use crate::pg::context::with_settings;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::rows::moved_rows;
-use crate::pg::trees::expression::Expression;
 use pgrx::prelude::*;
 use repair::{inspect, sample};
-use setup::{attach, key, other_table};
 use write::{child_triggers, new_parent};
 
 type TriggerResult<'a> = Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgTriggerError>;
@@ -107,141 +103,6 @@ fn maintain_counter<'a>(trigger: &'a PgTrigger<'a>) -> TriggerResult<'a> {
 fn maintain_new_parent<'a>(trigger: &'a PgTrigger<'a>) -> TriggerResult<'a> {
     let _snapshot = Snapshot::PerQuery.enter();
     Ok(new_parent::parent_changed(trigger))
-}
-
-/// Raises an error if the SQL argument `name` is NULL, or is not an ordinary or partitioned table.
-fn required_table(argument: Option<Regclass>, name: &str) -> pg_sys::Oid {
-    let table = required(argument, name).oid();
-    catalog::open(table);
-    table
-}
-
-/// Returns a rollup without its parent table and key, which [`create`] fills in.
-fn new_rollup(
-    kind: RollupKind,
-    column: String,
-    value: Option<String>,
-    filter: Option<String>,
-) -> Rollup {
-    Rollup {
-        column,
-        kind,
-        value,
-        filter,
-        ..Rollup::default()
-    }
-}
-
-fn count_rollups(counter: Option<String>, filter: Option<String>) -> Vec<Rollup> {
-    let counter = required(counter, "counter");
-    vec![new_rollup(RollupKind::Count, counter, None, filter)]
-}
-
-fn sum_rollups(value: Option<String>, sum: Option<String>, filter: Option<String>) -> Vec<Rollup> {
-    let value = required(value, "value");
-    let sum = required(sum, "sum");
-    vec![new_rollup(RollupKind::Sum, sum, Some(value), filter)]
-}
-
-fn average_rollups(
-    value: Option<String>,
-    average: Option<String>,
-    count: Option<String>,
-    filter: Option<String>,
-) -> Vec<Rollup> {
-    let value = Some(required(value, "value"));
-    let average = required(average, "average");
-    let count =
-        count.map(|count| new_rollup(RollupKind::Count, count, value.clone(), filter.clone()));
-    let average = new_rollup(RollupKind::Average, average, value, filter);
-    [average].into_iter().chain(count).collect()
-}
-
-fn create(
-    child: Option<Regclass>,
-    child_key: Option<Texts>,
-    parent: Option<Regclass>,
-    parent_key: Option<Texts>,
-    mut counters: Vec<Rollup>,
-) {
-    let child = required_table(child, "child");
-    let parent = required_table(parent, "parent");
-    let Texts(child_key) = required(child_key, "child_key");
-    let Texts(parent_key) = required(parent_key, "parent_key");
-    let key = key::pairs(child_key, parent_key);
-    let parent_name = attach::name_of(parent);
-
-    for table in [child, parent] {
-        catalog::require_own_table(table);
-    }
-
-    for counter in &mut counters {
-        counter.parent.clone_from(&parent_name);
-        counter.key.clone_from(&key);
-        if let Some(filter) = &mut counter.filter {
-            let parse = || Expression::of_condition("filter", filter, &catalog::open(child));
-            *filter = other_table::with_hint(filter, child, parse).sql;
-        }
-    }
-
-    attach::create(child, parent, counters, attach::CreateFunction::Counter);
-}
-
-#[pg_extern(volatile, parallel_unsafe)]
-fn create_counter(
-    child: Option<Regclass>,
-    child_keys: Option<Texts>,
-    parent: Option<Regclass>,
-    counter: Option<String>,
-    parent_keys: Option<Texts>,
-    filter: default!(Option<String>, "NULL"),
-) {
-    let _snapshot = Snapshot::PerQuery.enter();
-    create(
-        child,
-        child_keys,
-        parent,
-        parent_keys,
-        count_rollups(counter, filter),
-    );
-}
-
-#[pg_extern(volatile, parallel_unsafe)]
-fn create_sum(
-    child: Option<Regclass>,
-    child_keys: Option<Texts>,
-    value: Option<String>,
-    parent: Option<Regclass>,
-    sum: Option<String>,
-    parent_keys: Option<Texts>,
-    filter: default!(Option<String>, "NULL"),
-) {
-    let _snapshot = Snapshot::PerQuery.enter();
-    let counters = sum_rollups(value, sum, filter);
-    create(child, child_keys, parent, parent_keys, counters);
-}
-
-#[pg_extern(volatile, parallel_unsafe)]
-#[allow(clippy::too_many_arguments)]
-fn create_average(
-    child: Option<Regclass>,
-    child_keys: Option<Texts>,
-    value: Option<String>,
-    parent: Option<Regclass>,
-    average: Option<String>,
-    parent_keys: Option<Texts>,
-    count: default!(Option<String>, "NULL"),
-    filter: default!(Option<String>, "NULL"),
-) {
-    let _snapshot = Snapshot::PerQuery.enter();
-    let counters = average_rollups(value, average, count, filter);
-    create(child, child_keys, parent, parent_keys, counters);
-}
-
-#[pg_extern(volatile, parallel_unsafe)]
-fn drop_counter(child: Regclass, child_keys: Texts, parent: Regclass, counter: String) {
-    let _snapshot = Snapshot::PerQuery.enter();
-    attach::drop(child.oid(), Some(&child_keys.0), parent.oid(), &counter);
 }
 
 #[pg_extern(stable, parallel_unsafe)]
@@ -353,18 +214,15 @@ fn recount_counters(
     inspect::recount(parent.map(Regclass::oid), at_most)
 }
 
-// Defines the overloads that accept one key column instead of an array, and the comments that
-// `\df+` shows.
+// Defines the shorthands, such as `create_counter`, and the comments that `\df+` shows.
 extension_sql_file!(
     "../../../sql/extension/counters.sql",
     name = "counters",
     requires = [
         maintain_counter,
         maintain_new_parent,
-        create_counter,
-        create_sum,
-        create_average,
-        drop_counter,
+        rollups::create_rollup,
+        rollups::drop_rollup,
         counters,
         verify_counters,
         counter_drift,

@@ -4,7 +4,7 @@
 use super::registry;
 use super::repair::inspect;
 use super::resolve::groups;
-use super::setup::attach::{self, CreateFunction};
+use super::setup::attach;
 use super::setup::request::Request;
 use super::spec::{Rollup, Rollups};
 use crate::attachment::check;
@@ -65,18 +65,12 @@ fn create_rollup(
         pending: !required(validate, "validate"),
         ..request.rollup()
     };
-    attach::create(
-        request.child,
-        request.parent,
-        vec![rollup],
-        CreateFunction::Rollup,
-    );
+    attach::create(request.child, request.parent, rollup);
 }
 
 /// Rejects a child table that is itself a partition, because a write through its partitioned table
 /// would not fire its statement triggers. Also rejects a child whose partition has another owner,
-/// because that partition's triggers would update the parent as that role. For compatibility,
-/// `create_counter`, `create_sum` and `create_average` only warn.
+/// because that partition's triggers would update the parent as that role.
 fn refuse_partial_child(child: &Table) {
     let name = child.name.to_string();
     if child.has_parent_table() && !child.inherits() {
@@ -136,7 +130,7 @@ fn drop_rollup(parent: Option<Regclass>, column: Option<String>) {
     let Some((child, _)) = all.find(|(_, rollup)| rollup.column == column) else {
         error::raise(errors::no_such_rollup(&column, &attach::name_of(parent)))
     };
-    attach::drop(child, None, parent, &column);
+    attach::drop(child, parent, &column);
 }
 
 #[pg_extern(stable, parallel_unsafe)]

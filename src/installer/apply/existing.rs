@@ -3,7 +3,7 @@
 //!
 //! A *repair* is an object that is missing or differs from the module's definition. If the only
 //! repair is the policy `community_posts_insert_own`, its CREATE POLICY runs, but no CREATE INDEX
-//! does. A *create call* configures a feature on a table, such as `create_counter()`.
+//! does. A *create call* configures a feature on a table, such as `create_rollup()`.
 
 use crate::attachment::trigger_text::TriggerText;
 use crate::engines;
@@ -27,9 +27,6 @@ const CREATE_CALLS: &[&str] = &[
 
 /// The create calls that scan whole tables, each with the name of its feature.
 const SCANNING_CALLS: &[(&str, &str)] = &[
-    ("create_counter(", "counter"),
-    ("create_sum(", "counter"),
-    ("create_average(", "counter"),
     ("create_rollup(", "counter"),
     ("create_audit_log(", "audit log"),
     ("create_benchmark(", "benchmark"),
@@ -110,8 +107,13 @@ impl Existing<'_> {
             {
                 !self.creates_table_of(code)
             }
-            // This call would overwrite imported values, such as a customer's `last_purchase_date`.
-            StatementKind::Call if self.scope.is_installed && calls(code, "create_rollup(") => {
+            // An unprotected rollup may hold imported values, such as a customer's
+            // `last_purchase_date`, which this call would overwrite.
+            StatementKind::Call
+                if self.scope.is_installed
+                    && calls(code, "create_rollup(")
+                    && code.contains("protect => false") =>
+            {
                 !self.creates_table_of(code)
             }
             // The call would replace the owner's own audit triggers until they are restored, and
@@ -179,7 +181,7 @@ impl Existing<'_> {
     }
 
     /// Checks whether `call` would scan its tables in vain, because it does not create `trigger`.
-    /// For example, `create_counter()` cannot repair an audit trigger on the same table.
+    /// For example, `create_rollup()` cannot repair an audit trigger on the same table.
     fn is_of_other_feature(&self, call: &str, trigger: &FactKey) -> bool {
         let Some(engine) = scanning_feature(call) else {
             return false;

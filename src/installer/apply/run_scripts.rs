@@ -4,7 +4,6 @@
 //! the *table rules*.
 
 use super::existing::{ACCESS_AND_TRIGGERS, Existing, code};
-use crate::engines::rollup::setup::exact::ExactCalls;
 use crate::installer::adoption::adopt;
 use crate::installer::compare::describe::FactKey;
 use crate::installer::compare::kind::ObjectKind;
@@ -46,7 +45,6 @@ impl ScriptRun<'_> {
             (c"row_security", "on"),
         ];
 
-        let _exact = ExactCalls::begin();
         let mut routines = self.routine_names();
         let _running = crate::attachment::module_script::RunningScript::start();
 

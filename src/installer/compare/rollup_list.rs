@@ -10,7 +10,7 @@ use crate::attachment::trigger_text::TriggerText;
 use crate::engines::rollup::spec::{CHILD, Children, PARENT, Rollup, Rollups};
 
 /// Checks whether the trigger `found` equals `wanted`, apart from additional counters or child
-/// tables in its list. A parent's flag `protect` is not compared.
+/// tables in its list. A parent may have the flag `protect` for one of those.
 pub fn extends(found: &str, wanted: &str) -> bool {
     let both = TriggerText::parse(found).zip(TriggerText::parse(wanted));
     let Some((found, wanted)) = both.filter(|(found, wanted)| found.head == wanted.head) else {
@@ -25,9 +25,9 @@ pub fn extends(found: &str, wanted: &str) -> bool {
     }
 
     let [found, wanted] = [found, wanted].map(|one| one.argument::<Children>(&[PARENT]));
-    found
-        .zip(wanted)
-        .is_some_and(|(found, wanted)| contains_all(&found.children, &wanted.children))
+    found.zip(wanted).is_some_and(|(found, wanted)| {
+        contains_all(&found.children, &wanted.children) && (found.protect || !wanted.protect)
+    })
 }
 
 fn contains_all<T: PartialEq>(found: &[T], wanted: &[T]) -> bool {

@@ -1,11 +1,11 @@
-//! Updates a module's rollups in an upgrade or repair. Calling `create_counter()` would recount
+//! Updates a module's rollups in an upgrade or repair. Calling `create_rollup()` would recount
 //! whole tables under the upgrade's locks, so this writes the triggers itself and leaves the recount
 //! to `catch_up()`. The JSON argument of these triggers lists all rollups of their table.
 
 use super::catch_up;
 use super::scope::ChangeScope;
 use crate::attachment::trigger_text::TriggerText;
-use crate::engines::rollup::spec::{CHILD, PARENT};
+use crate::engines::rollup::spec::{CHILD, PARENT, Rollup};
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::rollup_list;
@@ -49,9 +49,17 @@ pub fn replace_triggers(
         for new in rollup_list::counters(Some(wanted)) {
             let table = new.parent.rsplit('.').next().unwrap_or_default();
             let column = FactKey::of(ObjectKind::Column, table, &new.column);
+            // The option `protect` does not affect the value.
+            let has_other_value = |old: &Rollup| {
+                let protect = new.protect;
+                Rollup {
+                    protect,
+                    ..old.clone()
+                } != new
+            };
             let is_changed = known
                 .iter()
-                .any(|old| old.has_column_of(&new) && *old != new);
+                .any(|old| old.has_column_of(&new) && has_other_value(old));
             if is_changed || before.get(&column).is_none() {
                 recounts.entry(new.parent).or_default().insert(new.column);
             }

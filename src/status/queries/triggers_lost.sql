@@ -12,7 +12,7 @@ WITH counter AS (
                              OR name NOT IN (SELECT name FROM counter WHERE has_triggers)
 )
 SELECT c.oid::regclass::text, 'error', 1::numeric, 'nothing is counted, logged or matched here since the extension was dropped',
-       'Repeat the call that set the feature up, such as create_counter or create_average.' AS advice,
+       'Repeat the call that set the feature up, such as create_rollup.' AS advice,
        (SELECT ARRAY['if nothing is to be counted here', string_agg(format('COMMENT ON COLUMN %s.%I IS NULL', c.oid::regclass, name), '; ')]
         FROM stopped WHERE table_id = c.oid HAVING count(*) > 0) AS choices
 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace

@@ -80,12 +80,12 @@ CREATE INDEX event_tickets_reserved_until_idx ON event_tickets (reserved_until)
 CREATE INDEX event_tickets_event_end_at_idx ON event_tickets (event_end_at)
     WHERE qr_code IS NOT NULL;
 
-SELECT community_core.create_counter('event_tickets', 'event_id', 'events', 'places_taken',
-                                     filter => 'status <> ''cancelled''');
-SELECT community_core.create_counter('event_tickets', 'coupon_id', 'event_coupons', 'redemptions',
-                                     filter => 'status IN (''unpaid'', ''booked'')');
-SELECT community_core.create_counter('event_tickets', 'ticket_type_id', 'event_ticket_types',
-                                     'places_taken', filter => 'status <> ''cancelled''');
+SELECT community_core.create_rollup('events', 'places_taken', 'count(*)', 'event_tickets',
+    child_key => '{event_id}', parent_key => '{id}', filter => 'status <> ''cancelled''');
+SELECT community_core.create_rollup('event_coupons', 'redemptions', 'count(*)', 'event_tickets',
+    child_key => '{coupon_id}', parent_key => '{id}', filter => 'status IN (''unpaid'', ''booked'')');
+SELECT community_core.create_rollup('event_ticket_types', 'places_taken', 'count(*)', 'event_tickets',
+    child_key => '{ticket_type_id}', parent_key => '{id}', filter => 'status <> ''cancelled''');
 
 CREATE POLICY event_tickets_select_party ON event_tickets
     FOR SELECT TO authenticated

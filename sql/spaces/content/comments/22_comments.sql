@@ -176,10 +176,10 @@ SELECT community_core.protect_columns('comments',
 CREATE OR REPLACE TRIGGER _provide_profile
     BEFORE INSERT ON comments FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('author_id');
 
-SELECT community_core.create_counter('comments', 'post_id', 'posts', 'comment_count',
-                                     filter => $$state = 'published' AND answer_id IS NULL$$);
-SELECT community_core.create_counter('comments', 'answer_id', 'answers', 'comment_count',
-                                     filter => $$state = 'published'$$);
+SELECT community_core.create_rollup('posts', 'comment_count', 'count(*)', 'comments',
+    child_key => '{post_id}', parent_key => '{id}', filter => $$state = 'published' AND answer_id IS NULL$$);
+SELECT community_core.create_rollup('answers', 'comment_count', 'count(*)', 'comments',
+    child_key => '{answer_id}', parent_key => '{id}', filter => $$state = 'published'$$);
 
 CREATE OR REPLACE FUNCTION people_mentioned(body text, space_id uuid) RETURNS uuid[]
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

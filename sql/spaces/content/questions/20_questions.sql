@@ -143,8 +143,8 @@ SELECT community_core.protect_columns('answers', maintained => '{score,comment_c
 CREATE OR REPLACE TRIGGER _provide_profile
     BEFORE INSERT ON answers FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('author_id');
 
-SELECT community_core.create_counter('answers', 'question_id', 'questions', 'answer_count',
-                                     filter => $$state = 'published'$$, parent_key => 'post_id');
+SELECT community_core.create_rollup('questions', 'answer_count', 'count(*)', 'answers',
+    child_key => '{question_id}', parent_key => '{post_id}', filter => $$state = 'published'$$);
 
 -- answers and questions each have a foreign key to the other, so embedding one in the other is
 -- ambiguous for PostgREST. These functions select the relationship through question_id.

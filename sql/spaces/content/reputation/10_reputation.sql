@@ -98,12 +98,10 @@ CREATE POLICY reputation_months_select_own_or_moderator ON reputation_months
     USING (profile_id = (SELECT auth.uid())
            OR space_id = ANY (ARRAY(SELECT moderated_space_ids())));
 
-SELECT community_core.create_sum('reputation_events', ARRAY['profile_id', 'space_id'], 'points',
-                                 'reputation_aggregates', 'event_points',
-                                 ARRAY['profile_id', 'space_id']);
-SELECT community_core.create_sum('reputation_months', ARRAY['profile_id', 'space_id'], 'points',
-                                 'reputation_aggregates', 'month_points',
-                                 ARRAY['profile_id', 'space_id']);
+SELECT community_core.create_rollup('reputation_aggregates', 'event_points', 'sum(points)', 'reputation_events',
+    child_key => '{profile_id,space_id}', parent_key => '{profile_id,space_id}');
+SELECT community_core.create_rollup('reputation_aggregates', 'month_points', 'sum(points)', 'reputation_months',
+    child_key => '{profile_id,space_id}', parent_key => '{profile_id,space_id}');
 SELECT community_core.create_retention_policy('reputation_events', 'created_at', '24 months',
     'summarize',
     '{"profile_id": "profile_id", "space_id": "space_id",

@@ -56,8 +56,10 @@ CREATE POLICY votes_update_own ON votes
 SELECT community_core.protect_columns('votes',
     immutable => '{space_id,post_id,answer_id,profile_id}', server => '{points,created_at}');
 
-SELECT community_core.create_sum('votes', 'post_id', 'value', 'posts', 'score');
-SELECT community_core.create_sum('votes', 'answer_id', 'value', 'answers', 'score');
+SELECT community_core.create_rollup('posts', 'score', 'sum(value)', 'votes',
+    child_key => '{post_id}', parent_key => '{id}');
+SELECT community_core.create_rollup('answers', 'score', 'sum(value)', 'votes',
+    child_key => '{answer_id}', parent_key => '{id}');
 
 CREATE OR REPLACE FUNCTION voted_author(post_id uuid, answer_id uuid) RETURNS uuid
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

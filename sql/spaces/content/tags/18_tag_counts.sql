@@ -1,8 +1,8 @@
 -- The number of published posts of each tag. A counter reads only its child, so post_tags repeats
 -- the state of the post.
 
-SELECT community_core.create_counter('post_tags', 'tag_id', 'tags', 'post_count',
-    filter => 'is_published');
+SELECT community_core.create_rollup('tags', 'post_count', 'count(*)', 'post_tags',
+    child_key => '{tag_id}', parent_key => '{id}', filter => 'is_published');
 
 CREATE OR REPLACE FUNCTION @private@.copy_post_state(post_ids uuid[]) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
