@@ -59,7 +59,7 @@ fn a_lock_as_brief_as_autovacuums_hides_no_fault() {
     let (mut locker, mut client) = (database.connect(), database.connect());
     let drifted = "CREATE TABLE posts (id int PRIMARY KEY, likes int NOT NULL DEFAULT 0);
                    CREATE TABLE likes (post_id int REFERENCES posts);
-                   SELECT community_core.create_counter('likes', 'post_id', 'posts', 'likes');
+                   SELECT community_core.create_rollup('posts', 'likes', 'count(*)', 'likes', '{post_id}', protect => false);
                    INSERT INTO posts VALUES (1);
                    UPDATE posts SET likes = 99";
     client.batch_execute(drifted).expect(drifted);

@@ -217,7 +217,7 @@ mod tests {
         run("CREATE SCHEMA drifted; CREATE TABLE drifted.posts (id int PRIMARY KEY, likes int NOT NULL DEFAULT 0);
              CREATE TABLE drifted.likes (post_id int REFERENCES drifted.posts);
              CREATE INDEX ON drifted.likes (post_id);
-             SELECT community_core.create_counter('drifted.likes', 'post_id', 'drifted.posts', 'likes');
+             SELECT community_core.create_rollup('drifted.posts', 'likes', 'count(*)', 'drifted.likes', protect => false);
              INSERT INTO drifted.posts SELECT generate_series(1, 20);
              INSERT INTO drifted.likes SELECT 1 + n % 20 FROM generate_series(1, 100) n");
         assert!(

@@ -8,7 +8,7 @@
 
 use super::adoption::table_access::{self, Access};
 use super::adoption::usage::TableUsage;
-use super::adoption::{addresses, confirmation, former_policies, open_columns, superseded};
+use super::adoption::{addresses, confirmation, open_columns, superseded};
 use super::compare::describe::{FactKey, SchemaDescription, describe};
 use super::compare::difference::{Deviation, compare};
 use super::compare::kind::ObjectKind;
@@ -309,7 +309,6 @@ pub fn findings() -> AdoptionFindings {
         let module = registry::require(schema).module;
         let before = objects(schema, ObjectOrigin::Before);
         let definition = objects(schema, ObjectOrigin::Module);
-        let kept = objects(schema, ObjectOrigin::Kept);
         for usage in table_access::adopted(schema, &before, &definition) {
             let Some(oid) = catalog::find(schema, usage.table) else {
                 continue;
@@ -318,7 +317,6 @@ pub fn findings() -> AdoptionFindings {
 
             all.access
                 .extend(confirmation::finding(usage).or_else(|| default_access(usage)));
-            all.access.extend(former_policies::finding(usage, &kept));
 
             if let Some(detail) = addresses::leak(module, usage, None) {
                 all.addresses.push(

@@ -84,7 +84,9 @@ mod tests {
              UPDATE s.members SET org = 7 WHERE org = 1 AND person = 'b'",
         );
         no_differences();
-        run("UPDATE s.members SET posts = 5 WHERE org = 2");
+        run("SET session_replication_role = replica;
+             UPDATE s.members SET posts = 5 WHERE org = 2;
+             RESET session_replication_role");
         assert_eq!(
             text(
                 "SELECT string_agg(concat(key, stored, actual), ' ') FROM community_core.verify_counters('s.members')"
@@ -116,7 +118,9 @@ mod tests {
             text("SELECT string_agg(total::text, ' ' ORDER BY org) FROM s.members"),
             "7 2"
         );
-        run("UPDATE s.members SET total = 9 WHERE org = 1");
+        run("SET session_replication_role = replica;
+             UPDATE s.members SET total = 9 WHERE org = 1;
+             RESET session_replication_role");
         assert_eq!(
             text(
                 "SELECT string_agg(concat_ws(' ', key, stored, actual), ';') FROM community_core.verify_counters('s.members')"

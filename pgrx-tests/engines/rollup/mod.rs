@@ -61,7 +61,7 @@ fn posts_and_likes() {
              UNIQUE (person, post_id));
          INSERT INTO s.posts SELECT generate_series(1, 4);
          INSERT INTO s.likes (post_id) VALUES (1), (1), (2);
-         SELECT community_core.create_counter('s.likes', 'post_id', 's.posts', 'likes')");
+         SELECT community_core.create_rollup('s.posts', 'likes', 'count(*)', 's.likes', protect => false)");
 }
 
 /// The likes in the order of the posts, after a recount found no difference.

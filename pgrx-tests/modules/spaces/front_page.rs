@@ -10,7 +10,9 @@ mod tests {
             "INSERT INTO spaces.posts (space_id, title, created_at) VALUES ('{space}', '{title}', now() - interval '{days_ago} days')"
         ));
         run(&format!(
-            "UPDATE spaces.posts SET score = {score} WHERE id = '{id}'"
+            "SET session_replication_role = replica;
+             UPDATE spaces.posts SET score = {score} WHERE id = '{id}';
+             RESET session_replication_role"
         ));
         id
     }

@@ -92,7 +92,9 @@ mod tests {
             )),
             "3 7"
         );
-        run("UPDATE spaces.reputation_aggregates SET event_points = 99");
+        run("SET session_replication_role = replica;
+             UPDATE spaces.reputation_aggregates SET event_points = 99;
+             RESET session_replication_role");
         assert_eq!(
             text(
                 "SELECT count(*)::text FROM community_core.verify_counters('spaces.reputation_aggregates')"

@@ -2,7 +2,7 @@
 CREATE TEMP VIEW failure AS SELECT object FROM community_core.status() WHERE check_name = 'maintenance' AND level = 'error';
 CREATE TABLE posts (id int PRIMARY KEY, likes int NOT NULL DEFAULT 0);
 CREATE TABLE likes (post_id int);
-SELECT community_core.create_counter('likes', 'post_id', 'posts', 'likes');
+SELECT community_core.create_rollup('posts', 'likes', 'count(*)', 'likes', '{post_id}', protect => false);
 INSERT INTO posts VALUES (1);
 UPDATE posts SET likes = 7;
 CALL community_core.maintain();

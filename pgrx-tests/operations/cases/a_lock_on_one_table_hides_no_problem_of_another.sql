@@ -7,7 +7,7 @@ CALL maintain();
 -- Both tables get the same faults.
 SELECT replace($$
     CREATE TABLE @ (id int PRIMARY KEY, shop_id int REFERENCES shops, made_at timestamptz, points int);
-    SELECT create_counter('@', 'shop_id', 'shops', '@'), create_retention_policy('@', 'made_at', '1 day', 'delete');
+    SELECT create_rollup('shops', '@', 'count(*)', '@', '{shop_id}', protect => false), create_retention_policy('@', 'made_at', '1 day', 'delete');
     INSERT INTO @ VALUES (1, 1, now() - interval '1 year');
     UPDATE shops SET @ = 9;
     CREATE TABLE @_consents AS SELECT 1 AS user_id, 'benchmarks' AS category, unnest('{t,f}'::boolean[]) AS enabled;

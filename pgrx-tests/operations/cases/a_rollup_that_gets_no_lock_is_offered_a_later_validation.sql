@@ -8,8 +8,6 @@ SET lock_timeout = '50ms';
 SELECT test.dblink_exec('other', 'BEGIN; LOCK posts IN ROW SHARE MODE');
 SELECT test.fails($$SELECT community_core.create_rollup('posts', 'like_count', 'count(*)', 'likes')$$,
                   '55P03', 'due to lock timeout Pass validate => false');
--- This function has no such argument.
-SELECT test.fails($$SELECT community_core.create_counter('likes', 'post_id', 'posts', 'like_count')$$, '55P03', '^(?!.*validate)');
 
 RESET lock_timeout;
 SET statement_timeout = '1min';

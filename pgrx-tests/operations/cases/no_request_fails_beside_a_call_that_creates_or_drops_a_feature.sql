@@ -15,7 +15,7 @@ INSERT INTO test.calls (call, tables, unreadable) VALUES
     ($$create_rollup('posts', 'n', 'count(*)', 'comments')$$, '{comments,posts}', '{}'),
     ($$create_rollup('posts', 'n', 'count(*)', 'comments')$$, '{comments_1,posts}', '{}'),
     ($$create_rollup('posts', 'n', 'count(*)', 'comments', protect => false)$$, '{comments,posts}', '{posts}'),
-    ($$create_counter('comments', 'post_id', 'posts', 'm')$$, '{comments,posts}', '{}'),
+    ($$create_rollup('posts', 'm', 'count(*)', 'comments', protect => false)$$, '{comments,posts}', '{}'),
     ($$drop_counter('comments', 'post_id', 'posts', 'm')$$, '{comments,posts}', '{}'),
     ($$drop_rollup('posts', 'n')$$, '{comments,posts}', '{comments,posts}'),
     ($$create_canonical_pair('friends', 'a', 'b')$$, '{friends}', '{friends}'),

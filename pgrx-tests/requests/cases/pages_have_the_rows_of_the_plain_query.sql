@@ -3,7 +3,9 @@
 \ir ../site/all.sql
 UPDATE spaces.spaces SET visibility = 'private' WHERE id BETWEEN test.id(3) AND test.id(8);
 UPDATE spaces.posts SET author_id = test.id(1) WHERE id = test.id(3);
+SET session_replication_role = replica;
 UPDATE spaces.posts SET score = get_byte(uuid_send(id), 15) % 7;
+RESET session_replication_role;
 UPDATE spaces.direct_messages SET last_message_at = date_trunc('hour', last_message_at);
 SELECT test.be(1);
 

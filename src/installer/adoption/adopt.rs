@@ -13,14 +13,13 @@ use super::dangers::NewAdoption;
 use super::finding::{InstallEffect, InstallFinding};
 use super::table_access::{self, Access};
 use super::usage::TableUsage;
-use super::{addresses, clashes, former_policies, obstacles};
+use super::{addresses, clashes, obstacles};
 use crate::error;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, Touched};
 use crate::installer::compare::difference::compare;
 use crate::installer::compare::facts::{DefaultFact, Grant};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::statements;
-use crate::installer::compat;
 use crate::installer::definition::Module;
 use crate::installer::placeholders::in_schema;
 use crate::installer::registry::{ObjectOrigin, objects, run};
@@ -45,12 +44,6 @@ pub struct AdoptionState {
     /// The module's policies and grants that are omitted because a table is closed, or because
     /// the owner has yet to confirm the rows of one.
     withheld: HashSet<FactKey>,
-    /// Grants that are now withheld, but that a release before 0.9.0 made. The upgrade warns of
-    /// them instead of revoking them.
-    left_to_owner: HashSet<FactKey>,
-    /// Policies on moved secrets that are now withheld, but that a release before 0.10.0 created.
-    /// They stay until the owner drops them.
-    pub former_policies: SchemaDescription,
 }
 
 impl AdoptionState {
@@ -62,8 +55,6 @@ impl AdoptionState {
             known: HashSet::new(),
             made: HashSet::new(),
             withheld: HashSet::new(),
-            left_to_owner: HashSet::new(),
-            former_policies: SchemaDescription::default(),
         }
     }
 
@@ -110,15 +101,7 @@ impl AdoptionState {
             known: ours,
             made: made.facts.into_iter().map(|(key, _)| key).collect(),
             withheld,
-            left_to_owner: HashSet::new(),
-            former_policies: SchemaDescription::default(),
         };
-        for &usage in &tables {
-            state.keep_former_policies(usage, &kept, found);
-        }
-        if compat::is_older_than(schema, "0.9.0") {
-            state.leave_grants_to_owner(schema, expected, found);
-        }
         if !confirmation::pending_tables(&state.before, expected).is_empty() {
             state.withhold_new_access(&tables, expected);
         }
@@ -133,53 +116,6 @@ impl AdoptionState {
         access.extend(tables.iter().flat_map(|usage| usage.openings()));
         access.retain(|key| !self.made.contains(key));
         self.withheld.extend(access.into_iter().cloned());
-    }
-
-    /// Releases before 0.10.0 created the policies of `event_access` even if `events` was closed.
-    /// This treats them as made by the owner, so that they are not dropped. `kept` lists them after
-    /// the upgrade.
-    fn keep_former_policies(
-        &mut self,
-        usage: TableUsage,
-        kept: &SchemaDescription,
-        found: &SchemaDescription,
-    ) {
-        for key in usage.secret_policies() {
-            let is_former = kept.get(key).is_some()
-                || self.made.contains(key) && compat::is_older_than(usage.schema, "0.10.0");
-            if is_former
-                && self.withheld.contains(key)
-                && let Some(definition) = found.get(key)
-            {
-                self.made.remove(key);
-                self.former_policies
-                    .facts
-                    .push((key.clone(), definition.to_owned()));
-            }
-        }
-    }
-
-    /// Releases before 0.9.0 granted functions such as `join_space` even if their table,
-    /// `space_members`, was closed. An application may rely on that, so this treats these grants as
-    /// made by the owner, and the upgrade does not revoke them.
-    fn leave_grants_to_owner(
-        &mut self,
-        schema: &str,
-        expected: &SchemaDescription,
-        found: &SchemaDescription,
-    ) {
-        let mut grants = &self.withheld & &self.made;
-        for usage in table_access::adopted(schema, &self.before, expected) {
-            if !Access::recorded(&self.before, usage.table).is_some_and(Access::is_open) {
-                for key in usage.basic_openings() {
-                    grants.remove(key);
-                }
-            }
-        }
-
-        self.made.retain(|key| !grants.contains(key));
-        grants.retain(|key| found.get(key).is_some());
-        self.left_to_owner = grants;
     }
 
     /// Returns the conflicts that prevent the installation, the warnings about it, and the objects
@@ -204,7 +140,6 @@ impl AdoptionState {
             findings.extend(self.open_addresses(module, usage, found));
             findings.extend(self.access_warnings(usage));
             findings.extend(confirmation::warning(usage));
-            findings.extend(former_policies::warning(usage, &self.former_policies));
         }
         findings.extend(obstacles::in_auth(module, parts));
         if self.known.is_empty() {
@@ -298,14 +233,13 @@ impl AdoptionState {
     }
 
     /// Reports the objects withheld from a newly adopted closed table, the functions that an
-    /// upgrade revokes or leaves granted on a closed table, or the data exposed by a table that is
+    /// upgrade revokes on a closed table, or the data exposed by a table that is
     /// open by default.
     fn access_warnings(&self, usage: TableUsage) -> Vec<InstallFinding> {
         match Access::recorded(&self.before, usage.table) {
             Some(Access::Withheld) if self.is_new(usage) => table_access::omissions(usage),
             Some(Access::Withheld | Access::Off | Access::Trusted) => {
-                let warnings = [self.lost_functions(usage), self.retained_functions(usage)];
-                warnings.into_iter().flatten().collect()
+                self.lost_functions(usage).into_iter().collect()
             }
             Some(Access::Given) => {
                 let Some(exposure) = table_access::exposure(usage, &self.before) else {
@@ -340,25 +274,6 @@ impl AdoptionState {
                 .collect::<Vec<_>>()
                 .join(", "),
             table_access::admin_warning(usage),
-            table_access::set_option_call(usage, Access::On)
-        );
-        Some(InstallEffect::Warn.of(&FactKey::of(ObjectKind::Access, usage.table, ""), detail))
-    }
-
-    /// Warns that app roles can still write a closed table through functions such as `join_space`,
-    /// which a release before 0.9.0 granted and the upgrade does not revoke.
-    fn retained_functions(&self, usage: TableUsage) -> Option<InstallFinding> {
-        let mut grants = usage.openings();
-        grants.retain(|key| self.left_to_owner.contains(key));
-        if grants.is_empty() {
-            return None;
-        }
-
-        let functions: Vec<_> = grants.iter().map(|key| key.bare_name()).collect();
-        let detail = format!(
-            "table {} is closed, but app roles can still write it through {}; a new installation does not grant these functions; revoke them as doctor() shows, or open the table with {}",
-            quote_qualified(usage.schema, usage.table),
-            functions.join(", "),
             table_access::set_option_call(usage, Access::On)
         );
         Some(InstallEffect::Warn.of(&FactKey::of(ObjectKind::Access, usage.table, ""), detail))

@@ -7,7 +7,7 @@
 //! restores the application's objects that the module replaces.
 //!
 //! [`confirmation`] withholds the whole module until the owner has checked the adopted rows that
-//! decide who has access. [`former_policies`] reports access that only earlier releases gave.
+//! decide who has access.
 
 pub mod addresses;
 pub mod adopt;
@@ -15,7 +15,6 @@ pub mod clashes;
 pub mod confirmation;
 pub mod dangers;
 pub mod finding;
-pub mod former_policies;
 pub mod moved_columns;
 pub mod obstacles;
 pub mod open_columns;

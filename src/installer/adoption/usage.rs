@@ -142,7 +142,7 @@ impl<'a> TableUsage<'a> {
 
     /// Returns the table to which the module moves this table's secrets, such as `event_access` for
     /// `events`.
-    pub fn secret_store(self) -> Option<&'static str> {
+    fn secret_store(self) -> Option<&'static str> {
         let moved = MOVED_COLUMNS
             .iter()
             .find(|moved| moved.table == self.table)?;

@@ -216,9 +216,7 @@ impl ModuleChange {
             record_objects(schema, ObjectOrigin::Module, record);
         }
         defaults::apply(module, schema, &self.found);
-        let mut kept = still_kept(goal);
-        kept.facts.extend(self.adoption.former_policies.facts);
-        record_objects(schema, ObjectOrigin::Kept, &kept);
+        record_objects(schema, ObjectOrigin::Kept, &still_kept(goal));
     }
 
     fn drop_obsolete(
@@ -268,7 +266,7 @@ fn still_kept(goal: Goal) -> SchemaDescription {
 }
 
 /// Returns the obsolete objects that still exist and can be dropped. Those that an adopted table
-/// had before the module stay, and so do the policies that an upgrade leaves to the owner.
+/// had before the module stay.
 fn obsolete(
     goal: Goal,
     ours: &SchemaDescription,
@@ -281,10 +279,17 @@ fn obsolete(
     let has_column = |key: &FactKey| wanted.contains_key(&key.as_kind(ObjectKind::Column));
     let mut obsolete = goal.scope.obsolete(goal.schema, ours);
 
+    // Releases 0.10.0 to 0.13.0 recorded the withheld policies that they left in place as `kept`.
+    let kept = objects(goal.schema, ObjectOrigin::Kept).without(ours);
+    let kept = kept.of_kind(ObjectKind::Policy);
+    obsolete.extend(
+        kept.filter(|(key, _)| goal.expected.get(key).is_some())
+            .cloned(),
+    );
+
     obsolete.retain(|(key, definition)| {
         there.contains_key(key)
             && !theirs.contains_key(key)
-            && adoption.former_policies.get(key).is_none()
             && match key.kind {
                 ObjectKind::Default => {
                     DefaultFact::decode(definition).is_generated() && !has_column(key)

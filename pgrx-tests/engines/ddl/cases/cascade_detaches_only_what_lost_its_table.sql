@@ -4,7 +4,7 @@
 CREATE TABLE topic (LIKE post INCLUDING ALL);
 INSERT INTO topic VALUES (1);
 SELECT community_core.create_counter('comment', 'post_id', 'topic', 'comments');
-SELECT test.is_refused('ALTER TABLE post RENAME TO gone; DROP TABLE gone', $$drop_counter\('public.comment', 'post_id', 'public.post', 'comments'$$);
+SELECT test.is_refused('ALTER TABLE post RENAME TO gone; DROP TABLE gone', $$drop_rollup\('public.post', 'comments'$$);
 SELECT test.is_refused('CREATE TABLE copy AS TABLE post; DROP TABLE post CASCADE; ALTER TABLE copy RENAME TO post', 'took the name');
 SELECT test.is_refused('CREATE TABLE copy AS TABLE comment; DROP TABLE comment; ALTER TABLE copy RENAME TO comment', 'took the name');
 SELECT test.is_refused('ALTER TABLE comment DROP post_id CASCADE', 'post_id');

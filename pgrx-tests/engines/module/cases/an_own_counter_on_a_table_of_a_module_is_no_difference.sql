@@ -22,8 +22,8 @@ SELECT community_core.install_module('forum');
 SELECT test.equal(count(*), 0) FROM community_core.verify_module('forum');
 SELECT test.equal(count(*), 4) FROM community_core.counters() WHERE parent = 'forum.community_posts' AND problem IS NULL;
 
--- A repair also takes back the choices that create_counter would keep.
+-- A repair also takes back the owner's options.
 SELECT community_core.create_rollup('forum.community_posts', 'likes_count', 'count(*)', 'forum.community_post_likes', at_commit => true);
 SELECT community_core.install_module('forum');
 SELECT test.equal(count(*), 0) FROM community_core.verify_module('forum');
-SELECT test.equal(count(*), 0) FROM community_core.rollups() WHERE protect OR at_commit;
+SELECT test.equal(count(*), 0) FROM community_core.rollups() WHERE NOT protect OR at_commit;

@@ -9,7 +9,7 @@ ALTER TABLE "like" OWNER TO pg_database_owner;
 ALTER TABLE reply OWNER TO pg_database_owner;
 INSERT INTO post SELECT generate_series(1, 1500);
 INSERT INTO "like" SELECT id FROM post;
-SELECT community_core.create_counter(child::regclass, 'post_id', 'post', counter)
+SELECT community_core.create_rollup('post', counter, 'count(*)', child::regclass, protect => false)
 FROM (VALUES ('"like"', 'likes'), ('reply', 'replies')) AS counters (child, counter);
 UPDATE post SET likes = 5, replies = 5;
 

@@ -3,7 +3,7 @@
 -- the counter is still wrong afterwards.
 CREATE TABLE post (id int PRIMARY KEY, likes int NOT NULL DEFAULT 0);
 CREATE TABLE "like" (post_id int REFERENCES post);
-SELECT community_core.create_counter('"like"', 'post_id', 'post', 'likes');
+SELECT community_core.create_rollup('post', 'likes', 'count(*)', '"like"', '{post_id}', protect => false);
 INSERT INTO post VALUES (1);
 UPDATE post SET likes = 5;
 

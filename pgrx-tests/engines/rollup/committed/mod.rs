@@ -18,7 +18,7 @@ const COUNTED: &str = "
         post_id int REFERENCES s.posts ON DELETE CASCADE ON UPDATE CASCADE);
     CREATE INDEX ON s.likes (post_id);
     INSERT INTO s.posts SELECT generate_series(1, 20);
-    SELECT community_core.create_counter('s.likes', 'post_id', 's.posts', 'likes')";
+    SELECT community_core.create_rollup('s.posts', 'likes', 'count(*)', 's.likes', protect => false)";
 
 fn counted() -> Database<'static> {
     let database = Database::engines();

@@ -26,7 +26,9 @@ SELECT test.equal(test.dates(), 1, 'dates after the unchanged hints');
 
 -- The update to 0.12.0 queued a recount of the whole table, which may still be pending.
 INSERT INTO community_state.catch_up (schema, ordinal, step, statement) VALUES ('tenancy', 1, 'Recounts tenancy.customers.', 'RECOUNT tenancy.customers');
+SET session_replication_role = replica;
 UPDATE tenancy.customers SET total_revenue = 7 WHERE id = test.id(901);
+RESET session_replication_role;
 CALL community_core.catch_up();
 SELECT test.equal((total_revenue, test.dates())::text, '(0.00,1)', 'only the total is corrected') FROM tenancy.customers WHERE id = test.id(901);
 

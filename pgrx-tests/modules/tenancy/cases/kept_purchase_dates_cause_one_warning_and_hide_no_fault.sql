@@ -21,7 +21,9 @@ SELECT test.equal(levels, 'counter_drift warn', 'after the task alone') FROM lev
 BEGIN;
 ALTER TABLE customers ADD largest_sale numeric;
 SELECT community_core.create_rollup('customers', 'largest_sale', 'max(amount)', 'revenue', '{customer_id}', '{id}', protect => false);
+ALTER TABLE customers DISABLE TRIGGER zz_protect_rollups;
 UPDATE customers SET total_revenue = 7, largest_sale = 7 WHERE id = test.id(1);
+ALTER TABLE customers ENABLE TRIGGER zz_protect_rollups;
 SELECT community_core.run_maintenance_task($$SELECT * FROM community_core.verify_counters('tenancy.customers')$$);
 SELECT test.equal(levels, 'counter_drift error, counter_drift error, counter_drift warn, maintenance error') FROM levels;
 SELECT test.equal(detail, '2 faults') FROM findings WHERE check_name = 'maintenance';

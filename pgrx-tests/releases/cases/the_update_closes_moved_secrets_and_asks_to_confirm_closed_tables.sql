@@ -32,36 +32,21 @@ SELECT test.id(n), 'Hello', installed_at + age::interval FROM community_state.mo
 WHERE schema = 'founders';
 DELETE FROM founders.community_profiles WHERE user_id IN (test.id(901), test.id(902));
 
-CREATE VIEW test.access AS
-SELECT concat_ws(' ', schemaname, tablename, policyname) AS name FROM pg_policies
-UNION ALL SELECT oid::regclass || ' ' || unnest(relacl)::text FROM pg_class
-UNION ALL SELECT oid::regprocedure || ' ' || unnest(proacl)::text FROM pg_proc WHERE pronamespace::regnamespace::text <> 'community_core';
--- A rollup replaces this trigger function, on which only its owner has a privilege.
-CREATE TABLE test.before AS SELECT * FROM test.access WHERE name !~ '^tenancy.keep_last_purchase_date\(\) (\w+)=X/\1$';
+CREATE VIEW test.secret_policies AS
+SELECT policyname FROM pg_policies JOIN test.closed ON (schemaname, tablename) = (schema, store) WHERE roles <> '{service_role}';
+SELECT test.holds(count(*) > 0, 'the old release has policies on the moved secrets') FROM test.secret_policies;
 \set said `psql -qXAt -c "ALTER EXTENSION community_core UPDATE" 2>&1`
 SELECT test.holds(:'said' !~ 'ERROR', :'said');
-SELECT test.equal(:'said' ~ format('WARNING:  table %s.%s decides[^\n]*revoked_at[^\n]*same migration', schema, relation), is_authorizing, :'said'),
-       test.equal(:'said' ~ format('WARNING:  table %s.%s is closed, but[^\n]*%s', schema, relation, store), store IS NOT NULL, :'said')
+SELECT test.equal(:'said' ~ format('WARNING:  table %s.%s decides[^\n]*revoked_at[^\n]*same migration', schema, relation), is_authorizing, :'said')
 FROM test.closed;
 CALL community_core.catch_up();
 SELECT test.equal(array_agg(display_name ORDER BY user_id), '{NULL, Ada, Ada}')
 FROM founders.member_names WHERE user_id BETWEEN test.id(901) AND test.id(903);
 
--- Neither the update, a repair nor a confirmation revokes anything.
-CREATE VIEW test.warnings AS SELECT object, hint FROM community_core.status() WHERE check_name = 'module_access' AND detail ~ 'decides|is closed';
-SELECT community_core.install_module('forum');
-SELECT test.equal(count(*), test.short_or_long(2, 5), 'warnings') FROM test.warnings;
-SELECT test.offered(hint, 1) FROM test.warnings WHERE hint ~ 'trusted' \gexec
-SELECT test.equal(string_agg(name, ', '), NULL, 'revoked') FROM (TABLE test.before EXCEPT TABLE test.access) t;
+SELECT test.equal(string_agg(policyname, ', '), NULL) FROM test.secret_policies;
 
--- Opening the table makes the policy the module's again, so closing the table then drops it.
-BEGIN;
-SELECT substring(hint FROM 'SELECT community_core.set_option[^;]*') FROM test.warnings \gexec
-SELECT test.equal(count(*), 0, 'warnings after opening') FROM test.warnings;
-SELECT community_core.set_option(format('%I.%I', schema, relation), 'module_access', 'off') FROM test.closed WHERE store IS NOT NULL;
-SELECT test.equal(string_agg(policyname, ', '), NULL) FROM pg_policies JOIN test.closed ON (schemaname, tablename) = (schema, store)
-WHERE roles <> '{service_role}';
-ROLLBACK;
-SELECT substring(hint FROM 'DROP POLICY[^*]*') FROM test.warnings \gexec
-SELECT test.equal(count(*), 0, 'warnings after dropping') FROM test.warnings;
+CREATE VIEW test.warnings AS SELECT object, hint FROM community_core.status() WHERE check_name = 'module_access' AND level <> 'ok';
+SELECT test.equal(count(*), test.short_or_long(1, 2), 'warnings') FROM test.warnings WHERE hint ~ 'trusted';
+SELECT test.offered(hint, 1) FROM test.warnings WHERE hint ~ 'trusted' \gexec
+SELECT test.equal(count(*), 0, 'warnings after the confirmation') FROM test.warnings WHERE hint ~ 'trusted';
 SELECT test.equal(string_agg(v::text, ', '), NULL) FROM community_core.verify_module() v;
