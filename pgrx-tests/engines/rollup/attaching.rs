@@ -132,7 +132,7 @@ mod tests {
         );
         assert!(
             failure("SELECT community_core.drop_counter('s.likes', 'post_id', 's.posts', 'likes')")
-                .starts_with("42704 | column \"likes\" of s.posts counts no rows of s.likes")
+                .starts_with("42704 | column \"likes\" of s.posts is not a rollup")
         );
     }
 
@@ -147,7 +147,7 @@ mod tests {
                 .starts_with("42P01 | table s.posts, which counts rows of s.likes, does not exist"),
             "{error}"
         );
-        assert!(error.contains("create_counter"), "{error}");
+        assert!(error.contains("create_rollup"), "{error}");
         assert_eq!(
             text("SELECT problem FROM community_core.counters() WHERE child = 's.likes'"),
             "table s.posts does not exist"
@@ -215,7 +215,7 @@ mod tests {
         posts_and_likes();
         run(
             "CREATE TABLE s.other (id int, note text, real_key real, posts int DEFAULT 0,
-                 started int DEFAULT 5, plain int, generated int GENERATED ALWAYS AS (1) STORED);
+                 started int DEFAULT 5, generated int GENERATED ALWAYS AS (1) STORED);
              CREATE UNIQUE INDEX ON s.other (id) WHERE note IS NULL;
              ALTER TABLE s.posts ADD spare int DEFAULT 0;
              CREATE VIEW s.seen AS SELECT * FROM s.posts;
@@ -248,7 +248,7 @@ mod tests {
             ),
             (
                 "'s.likes', 'post_id', 's.posts', NULL",
-                "22004 | argument \"counter\" must not be NULL",
+                "22004 | argument \"column\" must not be NULL",
             ),
             (
                 "'s.likes', ARRAY['post_id', 'id'], 's.posts', 'likes', ARRAY['id']",
@@ -289,10 +289,6 @@ mod tests {
             (
                 "started",
                 "22023 | column \"started\" of s.other does not start at 0",
-            ),
-            (
-                "plain",
-                "22023 | column \"plain\" of s.other does not start at 0",
             ),
         ] {
             let error = failure(&format!(

@@ -99,7 +99,7 @@ mod tests {
             ),
             (
                 "create_average('s.ratings', 'resource_id', 'stars', 's.resources', NULL)",
-                "22004 | argument \"average\"",
+                "22004 | argument \"column\"",
             ),
         ] {
             let error = failure(&format!("SELECT community_core.{call}"));

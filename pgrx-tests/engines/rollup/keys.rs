@@ -282,14 +282,14 @@ mod tests {
              CREATE TABLE s.posts (id int UNIQUE DEFERRABLE, name int PRIMARY KEY, likes int NOT NULL DEFAULT 0);
              CREATE TABLE s.likes (post_id int)");
         let error = failure(
-            "SELECT community_core.create_counter('s.likes', 'post_id', 's.posts', 'likes')",
+            "SELECT community_core.create_counter('s.likes', 'post_id', 's.posts', 'likes', parent_key => 'id')",
         );
         assert!(
             error.starts_with("42830 | (id) is not a unique key"),
             "{error}"
         );
         run("ALTER TABLE s.posts DROP CONSTRAINT posts_id_key, ADD UNIQUE (id);
-             SELECT community_core.create_counter('s.likes', 'post_id', 's.posts', 'likes');
+             SELECT community_core.create_counter('s.likes', 'post_id', 's.posts', 'likes', parent_key => 'id');
              INSERT INTO s.posts VALUES (1, 1), (2, 2); INSERT INTO s.likes VALUES (1), (1), (1), (2);
              UPDATE s.posts SET id = id + 1 WHERE id = 2; UPDATE s.posts SET id = id + 1 WHERE id = 1");
         assert_eq!(likes(), "1 0");

@@ -3,7 +3,7 @@
 \set modules forum
 \ir ../../support/fewer_modules.sql
 UPDATE forum.community_posts SET likes_count = 77;
-CREATE TABLE test.own AS SELECT parent, column_name, protect FROM community_core.rollups() WHERE parent LIKE 'public.%';
+CREATE TABLE test.own AS SELECT parent, column_name, protect FROM community_core.rollups() WHERE parent LIKE 'shop.%';
 
 ALTER EXTENSION community_core UPDATE;
 SELECT test.equal(count(*), 0, 'queued recounts') FROM community_state.catch_up WHERE step LIKE 'Recounts%';

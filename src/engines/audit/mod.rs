@@ -84,7 +84,6 @@ pub use source::Source;
 
 use crate::error::{self, required};
 use crate::pg::arguments::{Regclass, Texts};
-use crate::pg::catalog;
 use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::{attempt, message};
 use log::access::{self, auditable, owned};

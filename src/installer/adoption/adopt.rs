@@ -23,7 +23,7 @@ use crate::installer::compare::statements;
 use crate::installer::definition::Module;
 use crate::installer::placeholders::in_schema;
 use crate::installer::registry::{ObjectOrigin, objects, run};
-use crate::pg::catalog::{quote_ident, quote_qualified};
+use crate::pg::catalog::quote_ident;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;

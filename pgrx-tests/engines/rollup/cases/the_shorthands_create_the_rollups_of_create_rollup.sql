@@ -21,3 +21,8 @@ CREATE TABLE views (page_id uuid);
 CREATE INDEX ON views (page_id);
 SELECT community_core.create_counter('views', 'page_id', 'pages', 'views');
 SELECT test.equal(parent_key, '{id}') FROM community_core.rollups('pages');
+
+-- If both fit, the caller must choose.
+CREATE TABLE books (number int PRIMARY KEY, id int UNIQUE, loans int NOT NULL DEFAULT 0);
+CREATE TABLE loans (book_id int);
+SELECT test.fails($$SELECT community_core.create_counter('loans', 'book_id', 'books', 'loans')$$, '42830', 'parent_key');
