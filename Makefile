@@ -42,7 +42,7 @@ check: setup ## run format, clippy and the tests of the folders that changed; SI
 	@scripts/check $(PG) $(SINCE)
 
 check-deep: setup ## run the checks for a release or a change in src/pg, on a server with assertions and under valgrind
-	@scripts/check-deep
+	@pgrx-tests/drivers/check-deep
 
 test: $(if $(TEST),setup,setup-build) ## run the quick tests; TEST=name runs all tests whose name contains it
 	@scripts/test $(PG) $(or $(TEST),--quick)
@@ -54,7 +54,7 @@ test-long: setup ## run every test in its long form: all seeds, rounds and store
 	@COMMUNITY_CORE_LONG=1 scripts/test $(PG) $(TEST)
 
 coverage: setup ## run the tests, and print which share of src/ they reach, in the backends too
-	@scripts/coverage $(PG) $(TEST)
+	@pgrx-tests/drivers/coverage $(PG) $(TEST)
 
 faults: setup ## run 50 rounds of killed backends and servers; ROUNDS=n runs another number
 	@COMMUNITY_CORE_FAULTS=$(ROUNDS) scripts/test $(PG) operations::faults
@@ -66,7 +66,7 @@ docs: setup ## write docs/reference from the catalogue of a database; CHECK=1 on
 	@scripts/docs $(PG) $(if $(CHECK),--check)
 
 upgrade: setup ## write the script of ALTER EXTENSION UPDATE from the last release; CHECK=1 only compares
-	@scripts/write-upgrades $(PG) $(if $(CHECK),--check)
+	@pgrx-tests/releases/tools/write-upgrades $(PG) $(if $(CHECK),--check)
 
 all: setup-build ## make a release build for the PostgreSQL of PG_CONFIG=/path/pg_config, without installing the extension
 	@rm -rf $(BUILT) $(BUILT).for

@@ -6,8 +6,8 @@
 # usage: benches/audit.sh        PG_CONFIG says which PostgreSQL; ROWS, ENTRIES, WRITES, ROUNDS and SECONDS_EACH scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
-# shellcheck source=scripts/report.sh
-. scripts/report.sh
+# shellcheck source=benches/support/report.sh
+. benches/support/report.sh
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
 bin=$("${PG_CONFIG:-pg_config}" --bindir)

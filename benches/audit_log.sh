@@ -4,12 +4,12 @@
 # usage: benches/audit_log.sh        PG_CONFIG says which PostgreSQL; ROWS, ENTRIES, LOADED and ROUNDS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
-# shellcheck source=scripts/report.sh
-. scripts/report.sh
+# shellcheck source=benches/support/report.sh
+. benches/support/report.sh
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
-# shellcheck source=scripts/instructions.sh
-. scripts/instructions.sh
+# shellcheck source=benches/support/instructions.sh
+. benches/support/instructions.sh
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
 rows=${ROWS:-50000} entries=${ENTRIES:-1000000} loaded=${LOADED:-200000} rounds=${ROUNDS:-5}
 trap stop_cluster EXIT

@@ -10,8 +10,8 @@ cd "$(dirname "$0")/.."
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
-# shellcheck source=scripts/report.sh
-. scripts/report.sh
+# shellcheck source=benches/support/report.sh
+. benches/support/report.sh
 trap stop_cluster EXIT
 # The tables take 1.3 GB. Both sides find them in the shared buffers.
 start_cluster "$bin" fsync=off shared_buffers=2GB work_mem=64MB maintenance_work_mem=256MB \

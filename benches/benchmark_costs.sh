@@ -6,12 +6,12 @@
 # usage: benches/benchmark_costs.sh        PG_CONFIG says which PostgreSQL
 set -euo pipefail
 cd "$(dirname "$0")/.."
-# shellcheck source=scripts/report.sh
-. scripts/report.sh
+# shellcheck source=benches/support/report.sh
+. benches/support/report.sh
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
-# shellcheck source=scripts/instructions.sh
-. scripts/instructions.sh
+# shellcheck source=benches/support/instructions.sh
+. benches/support/instructions.sh
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
 people=8000 failed=0
 trap stop_cluster EXIT

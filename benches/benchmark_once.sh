@@ -7,8 +7,8 @@ cd "$(dirname "$0")/.."
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
-# shellcheck source=scripts/report.sh
-. scripts/report.sh
+# shellcheck source=benches/support/report.sh
+. benches/support/report.sh
 trap stop_cluster EXIT
 # work_mem is that of benchmark.sh.
 start_cluster "$bin" fsync=off shared_buffers=512MB work_mem=64MB autovacuum=off

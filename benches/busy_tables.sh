@@ -6,8 +6,8 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
-# shellcheck source=scripts/report.sh
-. scripts/report.sh
+# shellcheck source=benches/support/report.sh
+. benches/support/report.sh
 bin=$("${PG_CONFIG:?}" --bindir)
 rounds=${ROUNDS:-5} failed_calls=0 failed_clients=0
 trap stop_cluster EXIT

@@ -12,10 +12,10 @@ export PGOPTIONS='-c client_min_messages=warning'
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
-# shellcheck source=scripts/report.sh
-. scripts/report.sh
-# shellcheck source=scripts/instructions.sh
-. scripts/instructions.sh
+# shellcheck source=benches/support/report.sh
+. benches/support/report.sh
+# shellcheck source=benches/support/instructions.sh
+. benches/support/instructions.sh
 trap stop_cluster EXIT
 start_cluster "$bin" shared_buffers=512MB max_wal_size=8GB checkpoint_timeout=1h max_connections=50 \
     autovacuum=off

@@ -6,7 +6,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/cluster.sh
-. scripts/report.sh
+. benches/support/report.sh
 rounds=${ROUNDS:-5} writes=${WRITES:-5000} siblings=${SIBLINGS:-100000}
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
 trap stop_cluster EXIT

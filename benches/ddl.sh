@@ -9,8 +9,8 @@ rounds=${ROUNDS:-5} times=${TIMES:-200}
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
-# shellcheck source=scripts/report.sh
-. scripts/report.sh
+# shellcheck source=benches/support/report.sh
+. benches/support/report.sh
 trap stop_cluster EXIT
 start_cluster "$bin" autovacuum=off synchronous_commit=off client_min_messages=warning
 psql() { "$bin/psql" -X -q -v ON_ERROR_STOP=1 -d postgres "$@"; }

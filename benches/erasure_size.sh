@@ -9,8 +9,8 @@ rounds=${ROUNDS:-5} rows=${ROWS:-5000} people=$((${PEOPLE:-160} / 8 * 8)) failed
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
-# shellcheck source=scripts/report.sh
-. scripts/report.sh
+# shellcheck source=benches/support/report.sh
+. benches/support/report.sh
 trap stop_cluster EXIT
 start_cluster "$bin" autovacuum=off synchronous_commit=off client_min_messages=warning
 export PGDATABASE=bench

@@ -11,10 +11,10 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
-# shellcheck source=scripts/report.sh
-. scripts/report.sh
-# shellcheck source=scripts/instructions.sh
-. scripts/instructions.sh
+# shellcheck source=benches/support/report.sh
+. benches/support/report.sh
+# shellcheck source=benches/support/instructions.sh
+. benches/support/instructions.sh
 bin=$("${PG_CONFIG:?}" --bindir)
 people=2000 failed=0
 

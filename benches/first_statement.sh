@@ -7,8 +7,8 @@ cd "$(dirname "$0")/.."
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
-# shellcheck source=scripts/report.sh
-. scripts/report.sh
+# shellcheck source=benches/support/report.sh
+. benches/support/report.sh
 trap stop_cluster EXIT
 start_cluster "$bin" fsync=off autovacuum=off client_min_messages=warning
 sql() { "$bin/psql" -XAtq -v ON_ERROR_STOP=1 "$@"; }

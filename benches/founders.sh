@@ -5,10 +5,10 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
-# shellcheck source=scripts/report.sh
-. scripts/report.sh
-# shellcheck source=scripts/requests.sh
-. scripts/requests.sh
+# shellcheck source=benches/support/report.sh
+. benches/support/report.sh
+# shellcheck source=benches/support/requests.sh
+. benches/support/requests.sh
 bin=$("${PG_CONFIG:?}" --bindir)
 members=${MEMBERS:-100000} samples=${SAMPLES:-5}
 trap stop_cluster EXIT

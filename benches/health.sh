@@ -5,8 +5,8 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/cluster.sh
-. scripts/report.sh
-. scripts/instructions.sh
+. benches/support/report.sh
+. benches/support/instructions.sh
 bin=$("${PG_CONFIG:?}" --bindir)
 trap stop_cluster EXIT
 start_cluster "$bin"

@@ -5,7 +5,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/cluster.sh
-. scripts/report.sh
+. benches/support/report.sh
 bin=$("${PG_CONFIG:?}" --bindir)
 tables=${TABLES:-1000} items=${ITEMS:-500000} rounds=${ROUNDS:-3}
 trap stop_cluster EXIT

@@ -8,10 +8,10 @@ rounds=${ROUNDS:-3} rows=${ROWS:-10000} failed=0
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
-# shellcheck source=scripts/two-servers.sh
-. scripts/two-servers.sh
-# shellcheck source=scripts/report.sh
-. scripts/report.sh
+# shellcheck source=pgrx-tests/drivers/two-servers.sh
+. pgrx-tests/drivers/two-servers.sh
+# shellcheck source=benches/support/report.sh
+. benches/support/report.sh
 scripts/setup-packages 'the move of a tenant' pgbouncer
 trap stop_servers EXIT
 start_servers synchronous_commit=on

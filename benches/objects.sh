@@ -7,8 +7,8 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
-# shellcheck source=scripts/report.sh
-. scripts/report.sh
+# shellcheck source=benches/support/report.sh
+. benches/support/report.sh
 bin=$("${PG_CONFIG:?}" --bindir)
 partitions=${PARTITIONS:-1000} tenants=${TENANTS:-200} rounds=${ROUNDS:-5} failed=0
 trap stop_cluster EXIT

@@ -8,7 +8,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/cluster.sh
-. scripts/report.sh
+. benches/support/report.sh
 bin=$("${PG_CONFIG:?}" --bindir)
 rows=${ROWS:-1000000} rounds=${ROUNDS:-5}
 trap stop_cluster EXIT

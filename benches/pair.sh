@@ -10,8 +10,8 @@ rounds=${ROUNDS:-5} pairs=${PAIRS:-20000} clients=${CLIENTS:-16}
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
-# shellcheck source=scripts/report.sh
-. scripts/report.sh
+# shellcheck source=benches/support/report.sh
+. benches/support/report.sh
 trap stop_cluster EXIT
 start_cluster "$bin" shared_buffers=512MB max_wal_size=8GB checkpoint_timeout=1h max_connections=50 \
     autovacuum=off synchronous_commit=off

@@ -19,12 +19,12 @@
 # usage: benches/peers.sh        PG_CONFIG says which PostgreSQL; ROWS (at least 500), BRANCHES, ROUNDS and SECONDS_EACH scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
-# shellcheck source=scripts/report.sh
-. scripts/report.sh
+# shellcheck source=benches/support/report.sh
+. benches/support/report.sh
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
-# shellcheck source=scripts/instructions.sh
-. scripts/instructions.sh
+# shellcheck source=benches/support/instructions.sh
+. benches/support/instructions.sh
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
 rows=${ROWS:-20000} branches=${BRANCHES:-10} rounds=${ROUNDS:-3} SECONDS_EACH=${SECONDS_EACH:-2}
 [ "$rows" -ge 500 ] || { echo "peers: ROWS must be at least 500, but is $rows" >&2; exit 2; }

@@ -8,12 +8,12 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
-# shellcheck source=scripts/report.sh
-. scripts/report.sh
-# shellcheck source=scripts/instructions.sh
-. scripts/instructions.sh
-# shellcheck source=scripts/requests.sh
-. scripts/requests.sh
+# shellcheck source=benches/support/report.sh
+. benches/support/report.sh
+# shellcheck source=benches/support/instructions.sh
+. benches/support/instructions.sh
+# shellcheck source=benches/support/requests.sh
+. benches/support/requests.sh
 bin=$("${PG_CONFIG:?}" --bindir)
 size=${SITE:-10000} samples=${SAMPLES:-10} failed=0
 # Each write of a comparison is by another person.

@@ -6,7 +6,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/cluster.sh
-. scripts/report.sh
+. benches/support/report.sh
 bin=$("${PG_CONFIG:?}" --bindir)
 rows=${ROWS:-100000} rounds=${ROUNDS:-3}
 trap stop_cluster EXIT

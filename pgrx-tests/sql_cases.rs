@@ -18,7 +18,7 @@ fn database_of(case: &str) -> Database<'static> {
 
 fn run_in(database: &Database, file: &str) {
     let arguments = ["--here", file];
-    (database.cluster).script("test-sql", &database.name, &arguments);
+    (database.cluster).script("scripts/test-sql", &database.name, &arguments);
 }
 
 fn run(path: &str) {
@@ -52,6 +52,6 @@ fn the_script_alone_gives_a_case_its_database() {
     let file = cluster.directory.join("case.sql").display().to_string();
     let case = "-- modules: none\nSELECT test.equal(count(*), 0) FROM community_core.modules();";
     std::fs::write(&file, case).expect("write the case");
-    let printed = cluster.script("test-sql", "postgres", &[&file]);
+    let printed = cluster.script("scripts/test-sql", "postgres", &[&file]);
     assert!(printed.ends_with("1 passed, 0 failed\n"), "{printed}");
 }

@@ -59,12 +59,12 @@ jobs:
           build --target package --output "type=local,dest=$files" --cache-to "type=local,dest=$RUNNER_TEMP/layers,mode=max"
           for debian in bookworm trixie; do
             build_image server "$debian"
-            scripts/test-image "$image"
+            pgrx-tests/drivers/test-image "$image"
           done
           # Earlier versions have no extension_control_path.
           if [ "$MAJOR" -ge 18 ]; then
             build_image extension bookworm
-            scripts/test-image "postgres:$MAJOR-bookworm" "$image"
+            pgrx-tests/drivers/test-image "postgres:$MAJOR-bookworm" "$image"
           fi
       - uses: actions/upload-artifact@v4
         with:

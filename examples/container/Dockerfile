@@ -5,7 +5,7 @@
 #   database     the demo: all modules and sample people
 #   app          the example application
 #
-# Tested by scripts/test-container: the RUN steps, create.sh and README's quick start, in a fresh Debian 12 with PostgreSQL 15.
+# Tested by pgrx-tests/drivers/test-container: the RUN steps, create.sh and README's quick start, in a fresh Debian 12 with PostgreSQL 15.
 # Not tested: the base images, compose.yaml, and PostgREST and nginx in front of it.
 ARG PG_MAJOR=17
 # The Debian release of the targets server and database: bookworm (12) or trixie (13). It must match the image that

@@ -1,7 +1,7 @@
 <?php
 // Writes customers and their orders through Doctrine and PDO, on tables with every feature, as the application's own role.
 // Both learn a new row's id from lastval(), so an order goes to the wrong customer if a trigger changes that value.
-// scripts/test-php runs it after doctrine.sql.
+// pgrx-tests/drivers/test-php runs it after doctrine.sql.
 
 declare(strict_types=1);
 

@@ -51,7 +51,11 @@ fn the_scripts_set_up_package_and_check_on_simulated_machines() {
 fn the_quick_start_passes_as_it_is_run_in_an_image() {
     let cluster = Cluster::shared();
     let database = Database::bare(cluster);
-    cluster.script("test-quick-start", &database.name, &["psql"]);
+    cluster.script(
+        "pgrx-tests/drivers/test-quick-start",
+        &database.name,
+        &["psql"],
+    );
 }
 
 /// `auth` as Supabase has it: `supabase_auth_admin` owns it, signs people up and deletes them.

@@ -4,13 +4,16 @@ use crate::claims::support::cluster::{Cluster, Database};
 use std::collections::HashSet;
 use std::path::Path;
 
-/// The union of the API lists of all stored releases. `scripts/keep-release` adds to it.
+/// The union of the API lists of all stored releases. `pgrx-tests/releases/tools/keep-release` adds to it.
 const RELEASED_API: &str = include_str!("api.txt");
 
 /// Returns the lines of `api.txt` that the database and this checkout no longer offer.
 fn lost(database: &Database) -> Vec<String> {
     let root = Path::new(env!("CHECKOUT"));
-    let offered = database.cluster.script("list-api", &database.name, &[]);
+    let offered =
+        database
+            .cluster
+            .script("pgrx-tests/releases/tools/list-api", &database.name, &[]);
     let offered: HashSet<_> = offered.lines().collect();
     let is_offered = |line: &&str| match line.strip_prefix("file ") {
         Some(path) => root.join(path).exists(),

@@ -1,4 +1,4 @@
-//! The files of a stored release never change. `scripts/keep-release` adds a release's files to `frozen.sha256`.
+//! The files of a stored release never change. `pgrx-tests/releases/tools/keep-release` adds a release's files to `frozen.sha256`.
 //! All releases share `api.txt`, so the script replaces that file's hash when it adds lines to it.
 
 use sha2::{Digest, Sha256};

@@ -62,10 +62,11 @@ impl NextVersion {
         // The script is the same for all clusters, and stays.
         static SCRIPT: Once = Once::new();
         SCRIPT.call_once(|| {
-            let printed = Command::new(repository().join("scripts/upgrade-script"))
-                .arg(extension_directory().join(format!("community_core--{THIS_VERSION}.sql")))
-                .output()
-                .expect("run upgrade-script");
+            let printed =
+                Command::new(repository().join("pgrx-tests/releases/tools/upgrade-script"))
+                    .arg(extension_directory().join(format!("community_core--{THIS_VERSION}.sql")))
+                    .output()
+                    .expect("run upgrade-script");
             assert!(printed.status.success());
             let name = format!("community_core--{THIS_VERSION}--next.sql");
             add_extension_file(&name, &printed.stdout);

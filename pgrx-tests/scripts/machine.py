@@ -26,7 +26,7 @@ class MachineTest(unittest.TestCase):
     def setUp(self) -> None:
         self.home = Path(tempfile.mkdtemp())
         self.addCleanup(shutil.rmtree, self.home)
-        for folder in ("scripts", ".ci"):
+        for folder in ("scripts", ".ci", "pgrx-tests/drivers", "pgrx-tests/releases/tools"):
             shutil.copytree(CHECKOUT / folder, self.home / folder)
         for file in ("Makefile", "Cargo.toml", "README.md", "CHANGELOG.md", "LICENSE"):
             shutil.copy(CHECKOUT / file, self.home)

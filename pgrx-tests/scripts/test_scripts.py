@@ -88,8 +88,9 @@ class Package(MachineTest):
 class Checks(MachineTest):
     def setUp(self) -> None:
         super().setUp()
-        scripts = (file.name for file in self.home.glob("scripts/*") if file.is_file() and not file.suffix)
-        self.record("bin/cargo", *(f"scripts/{name}" for name in scripts if name != "check"))
+        files = [*self.home.glob("scripts/*"), *self.home.glob("pgrx-tests/**/*")]
+        scripts = (file for file in files if file.is_file() and not file.suffix and file.name != "check")
+        self.record("bin/cargo", *(str(file.relative_to(self.home)) for file in scripts))
         (self.home / "target/18").mkdir(parents=True)
 
     def test_a_change_selects_the_tests_of_its_behaviour(self) -> None:

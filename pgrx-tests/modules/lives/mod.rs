@@ -5,8 +5,11 @@ use crate::claims::support::long::short_or_long;
 
 fn play(module: &str) {
     let actions = format!("--actions={}", short_or_long(400, 5000));
-    let printed =
-        Cluster::shared().script("test-lives", "postgres", &["--modules", module, &actions]);
+    let printed = Cluster::shared().script(
+        "pgrx-tests/drivers/test-lives",
+        "postgres",
+        &["--modules", module, &actions],
+    );
     assert!(printed.contains(": 0 broken rules"), "{printed}");
 }
 

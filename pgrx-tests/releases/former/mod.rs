@@ -43,7 +43,7 @@ fn a_database_of_9ff1082_keeps_every_row_and_gets_the_present_rules() {
     );
 
     assert_eq!(
-        cluster.script("upgrade-from-9ff1082", &new.name, &[&file]),
+        cluster.script("scripts/upgrade-from-9ff1082", &new.name, &[&file]),
         "Call community_core.create_counter again for public.likes. It had: public.posts, id, post_id, count=likes\n"
     );
     let mut after = new.connect();

@@ -5,7 +5,7 @@
 #   sql SERVER [OPTION ...]            runs standard input on that server, as a superuser
 #   through_alias TENANT               runs standard input on the server that has the tenant
 #   add_alias TENANT                   routes a tenant to server 0
-#   create_tenant TENANT LIKES         runs scripts/tenant.sql on server 0, and adds the alias
+#   create_tenant TENANT LIKES         runs pgrx-tests/drivers/tenant.sql on server 0, and adds the alias
 #   start_writers TENANT               clients insert likes, and append each acknowledged id to $work/acknowledged
 #   stop_writers                       fails if a client has received an error
 #   move TENANT [FROM TO]              moves it, by default from server 0 to server 1
@@ -69,7 +69,7 @@ add_alias() {
 }
 
 create_tenant() {
-    sql 0 -o /dev/null -v "schema=$1" -v "likes=$2" -c 'SET ROLE app' -f scripts/tenant.sql
+    sql 0 -o /dev/null -v "schema=$1" -v "likes=$2" -c 'SET ROLE app' -f pgrx-tests/drivers/tenant.sql
     add_alias "$1"
 }
 
