@@ -5,7 +5,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE
 RETURN CASE WHEN jsonb_typeof(metadata -> key) = 'string' THEN nullif(btrim(metadata ->> key, E' \t\n\r'), '') END;
 
 COMMENT ON FUNCTION signup_field(jsonb, text) IS
-$$Returns the trimmed text under a key of the sign-up metadata, or NULL if it is blank or not a string.
+$$Internal. Returns the trimmed text under a key of the sign-up metadata, or NULL if it is blank or not a string.
 
 Arguments:
 - metadata: The column `raw_user_meta_data` of `auth.users`.
@@ -23,7 +23,7 @@ RETURN (SELECT signup_field(metadata, key) FROM unnest(keys) WITH ORDINALITY AS 
         WHERE signup_field(metadata, key) IS NOT NULL ORDER BY place LIMIT 1);
 
 COMMENT ON FUNCTION signup_text(jsonb, text[]) IS
-$$Returns the first text in the sign-up metadata that is not blank, or NULL.
+$$Internal. Returns the first text in the sign-up metadata that is not blank, or NULL.
 
 Arguments:
 - metadata: The column `raw_user_meta_data` of `auth.users`.
@@ -44,7 +44,7 @@ COMMENT ON FUNCTION signup_name_field(jsonb, text) IS
 'Internal. As signup_field, but NULL for a text with an e-mail address, which some providers send as the name.';
 
 COMMENT ON FUNCTION signup_name(jsonb) IS
-$$Returns the name that a person gave at sign-up, truncated to 100 characters, or NULL.
+$$Internal. Returns the name that a person gave at sign-up, truncated to 100 characters, or NULL.
 
 A value that contains an email address is ignored.
 
@@ -58,7 +58,7 @@ SELECT community_core.signup_name('{"full_name": "Ada"}');
 $$;
 
 COMMENT ON FUNCTION signup_picture(jsonb) IS
-$$Returns the URL of the picture that a person gave at sign-up, or NULL if there is none or it would run code.
+$$Internal. Returns the URL of the picture that a person gave at sign-up, or NULL if there is none or it would run code.
 
 Arguments:
 - metadata: The column `raw_user_meta_data` of `auth.users`.
@@ -75,7 +75,7 @@ REVOKE EXECUTE ON FUNCTION signup_field, signup_name_field, signup_name, signup_
 GRANT EXECUTE ON FUNCTION signup_field, signup_name_field, signup_name, signup_picture TO pg_database_owner, authenticated, service_role;
 
 COMMENT ON FUNCTION is_service() IS
-$$Checks whether the caller has the privileges of `service_role` or of the modules' owner.
+$$Internal. Checks whether the caller has the privileges of `service_role` or of the modules' owner.
 
 Within a SECURITY DEFINER function it still checks the original caller.
 
@@ -99,7 +99,7 @@ SELECT community_core.request_claims();
 $$;
 
 COMMENT ON FUNCTION request_user() IS
-$$Returns the claim `sub` of the request if it is a uuid in the format of RFC 9562, or else NULL.
+$$Internal. Returns the claim `sub` of the request if it is a uuid in the format of RFC 9562, or else NULL.
 
 Errors: None.
 

@@ -80,7 +80,7 @@ SELECT community_core.clean_value('phone', '+351 910 000 004');
 $$;
 
 COMMENT ON FUNCTION email_spellings(text) IS
-$$Returns the spellings of an e-mail address that reach the same mailbox: as given, and with its domain in Unicode and in
+$$Internal. Returns the spellings of an e-mail address that reach the same mailbox: as given, and with its domain in Unicode and in
 ASCII.
 
 Arguments:

@@ -17,7 +17,7 @@ END;
 $$;
 
 COMMENT ON FUNCTION refuse(oid, text, text) IS
-$$Raises an error with your own message, instead of PostgreSQL's generic row-level security error.
+$$Internal. Raises an error with your own message, instead of PostgreSQL's generic row-level security error.
 
 Write `WITH CHECK (… OR community_core.refuse(tableoid, …))`.
 
@@ -43,7 +43,7 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
 $$;
 
 COMMENT ON FUNCTION refuse_other_person(oid, text) IS
-$$Rejects a row that references someone other than the caller, as `refuse` does.
+$$Internal. Rejects a row that references someone other than the caller, as `refuse` does.
 
 Arguments:
 - table_id: As for `refuse`.

@@ -1,7 +1,7 @@
 -- The comments of the functions that read settings.
 
 COMMENT ON FUNCTION forum_setting(text) IS
-$$Returns a setting of the forum or the founders module.
+$$Internal. Returns a setting of the forum or the founders module.
 
 Arguments:
 - name: The name after `community_core.`: `popular_downloads`, `new_days`, `downloads_per_email`,
@@ -15,7 +15,7 @@ SELECT community_core.forum_setting('new_days');
 $$;
 
 COMMENT ON FUNCTION linkup_setting(text) IS
-$$Returns a setting of the linkup module.
+$$Internal. Returns a setting of the linkup module.
 
 Arguments:
 - name: The name after `community_core.linkup_`, such as `minimum_age`. If NULL, the result is NULL.
@@ -28,7 +28,7 @@ SELECT community_core.linkup_setting('otp_attempts');
 $$;
 
 COMMENT ON FUNCTION spaces_setting(text) IS
-$$Returns a setting of the spaces module.
+$$Internal. Returns a setting of the spaces module.
 
 Arguments:
 - name: The name after `community_core.spaces_`, such as `half_life_days`. If NULL, the result is NULL.
@@ -52,7 +52,7 @@ SELECT community_core.is_anonymous_guest();
 $$;
 
 COMMENT ON FUNCTION consent_gated(text) IS
-$$Checks whether the database enforces consent of a category, by the setting `community_core.consent_gates`.
+$$Internal. Checks whether the database enforces consent of a category, by the setting `community_core.consent_gates`.
 
 Arguments:
 - category: The consent category. If NULL, the result is NULL.

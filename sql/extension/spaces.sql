@@ -1,7 +1,7 @@
 -- The comments of the native functions of the spaces module.
 
 COMMENT ON FUNCTION looks_like_card_number(text) IS
-$$Checks whether a text contains a number that looks like that of a payment card.
+$$Internal. Checks whether a text contains a number that looks like that of a payment card.
 
 The number has the start and length of a card network, passes the Luhn check (ISO/IEC 7812-1), and is written together
 or grouped as on a card. Times, dated references, hashes and UUIDs do not match.
@@ -16,7 +16,7 @@ SELECT community_core.looks_like_card_number('paid with 4111 1111 1111 1111');
 $$;
 
 COMMENT ON FUNCTION uuid_v7() IS
-$$Returns a new time-ordered id (RFC 9562, version 7).
+$$Internal. Returns a new time-ordered id (RFC 9562, version 7).
 
 The ids of one session are strictly increasing.
 
@@ -28,7 +28,7 @@ SELECT community_core.uuid_v7() > :'earlier' AS is_later;
 $$;
 
 COMMENT ON FUNCTION automod_config_fault(text, text) IS
-$$Returns the first error in the config of an automod rule, with its path, or NULL if there is none.
+$$Internal. Returns the first error in the config of an automod rule, with its path, or NULL if there is none.
 
 Arguments:
 - rule_type: `rate_limit` (with the keys `count` and `seconds`), `first_post` (`count`), `banned_domain` (`domains`) or
@@ -44,7 +44,7 @@ SELECT community_core.automod_config_fault('rate_limit', '{"count": 5}');
 $$;
 
 COMMENT ON FUNCTION automod_verdict(text[], text[], float8[], text, text[]) IS
-$$Checks a text against automod rules.
+$$Internal. Checks a text against automod rules.
 
 A rule that rejects the text takes precedence over one that holds it for review. A NULL argument gives no row.
 
