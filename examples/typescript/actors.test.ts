@@ -12,7 +12,6 @@ import postgres from "postgres";
 import { Sequelize } from "sequelize";
 import { DataSource } from "typeorm";
 import { pool } from "./clients.js";
-import * as released from "./community.js";
 import { PrismaClient } from "./generated/client.js";
 
 const withDrizzle = drizzle({ client: pool });
@@ -224,9 +223,9 @@ test("a connection whose actor cannot be set is closed, and runs no query", asyn
   assert.deepEqual(await actorsOf("failed"), []);
 });
 
-test("import, require and the released file share one actor", async () => {
+test("import and require share one actor", async () => {
   const required = createRequire(import.meta.url)("community-core");
   assert.deepEqual({ ...required }, { ...(await import("community-core")) });
-  await released.actAs({ userId: 8n }, () => pool.query(insert("shared")));
+  await required.actAs({ userId: 8n }, () => pool.query(insert("shared")));
   assert.deepEqual(await actorsOf("shared"), ["8"]);
 });

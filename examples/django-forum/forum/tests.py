@@ -1,22 +1,27 @@
 import os
 import shutil
 import uuid
+from functools import partial
 from unittest.mock import patch
 
 from django.contrib.auth.models import User
 from django.contrib.staticfiles.testing import StaticLiveServerTestCase
-from django.db import connection
-from django.template.loader import render_to_string
+from django.db import DEFAULT_DB_ALIAS, connection
 from django.test import TestCase, TransactionTestCase, tag
 from django_community_core import acting
+from django_community_core.admin.feed import read_feed
+from django_community_core.database import query
 from selenium import webdriver
 from selenium.webdriver.common.by import By
 
-from .community import SET_ACTOR, feed, sql
 from .models import Job, Reply, Topic
 
 HISTORY = "SELECT entry, operation, actor FROM community_core.audit_history(%s, %s)"
 PAGES = "/admin/forum/topic/log"
+SET_ACTOR = "SELECT set_config('request.jwt.claims', %s, false), set_config('community_core.audit_context', %s, false)"
+
+feed = partial(read_feed, DEFAULT_DB_ALIAS)
+sql = partial(query, DEFAULT_DB_ALIAS)
 
 
 class RolledBack(TestCase):
@@ -116,17 +121,6 @@ class Committed(TransactionTestCase):
             Reply.objects.filter(body__contains="Ada").delete()
         change = feed("forum_reply")[0]
         self.assertEqual((change.actor, change.context), ("2", "nightly clean-up"))
-
-    def test_the_released_files_forward_to_the_package(self):
-        released = {
-            "remove": "django_community_core.middleware.actor_middleware",
-            "append": "forum.community.actor_middleware",
-        }
-        self.client.force_login(User.objects.get(pk=1))
-        with self.modify_settings(MIDDLEWARE=released):
-            self.client.post("/topics/1/reply")
-        self.assertEqual(feed("forum_reply")[0].actor, "1")
-        self.assertIn("There is nothing to show", render_to_string("history.html", {"opts": Topic._meta}))
 
     def test_a_preview_shows_the_warnings_and_changes_nothing(self):
         with connection.cursor() as cursor:
