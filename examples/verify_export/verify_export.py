@@ -15,7 +15,6 @@ docs/details/audit-format.md describes the format.
 
 import argparse
 import array
-import codecs
 import datetime
 import decimal
 import hashlib
@@ -261,19 +260,14 @@ def read_lines(path, take):
     place, count = path, 0
     try:
         with sys.stdin.buffer if path == "-" else open(path, "rb") as file:
-            start = file.peek(2)[:2]
-            encoding = "utf-8"
-            if start == codecs.BOM_UTF16_LE or start[1:] == b"\0":
-                encoding = "utf-16-le"
-            elif start == codecs.BOM_UTF16_BE or start[:1] == b"\0":
-                encoding = "utf-16-be"
-            # The decoder reads ahead. It turns an invalid byte into NUL, which JSON refuses in the right line.
-            codecs.register_error("nul", lambda error: ("\0", error.end))
-            for number, line in enumerate(io.TextIOWrapper(file, encoding, "nul"), 1):
+            encoding = json.detect_encoding(file.peek(4)[:4])
+            for number, line in enumerate(io.TextIOWrapper(file, encoding), 1):
                 place, text = "%s, line %d" % (path, number), line.lstrip("\ufeff").strip()
                 if text:
                     take(json.loads(text))
                     count += 1
+    except UnicodeError as error:
+        raise Unreadable("%s: the file is neither in UTF-8 nor in UTF-16" % path) from error
     except json.JSONDecodeError as error:
         raise Unreadable("%s: invalid JSON in column %d" % (place, error.colno)) from error
     except Malformed as error:
