@@ -7,7 +7,7 @@ DATABASES = {
     "default": {"ENGINE": POSTGRES, "NAME": "notes", "TEST": {"TEMPLATE": "community_template"}},
     "second": {"ENGINE": POSTGRES, "NAME": "second", "TEST": {"TEMPLATE": "community_template", "NAME": "scratch"}},
     "without_extension": {"ENGINE": POSTGRES, "NAME": "plain"},
-    "pooled": {"ENGINE": POSTGRES, "NAME": "notes", "HOST": os.environ["PGHOST"], "PORT": 6432, "TEST": {"MIRROR": "default"}},
+    "pooled": {"ENGINE": POSTGRES, "NAME": "notes", "HOST": os.environ["PGHOST"], "PORT": os.environ["PGBOUNCER_PORT"], "TEST": {"MIRROR": "default"}},
     "sqlite": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"},
 }
 INSTALLED_APPS = [

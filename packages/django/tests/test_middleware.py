@@ -113,7 +113,7 @@ class Requests(Committed):
         self.assertEqual(connections["sqlite"].execute_wrappers, [])
 
     def test_pgbouncer_passes_no_actor_to_another_client_of_its_one_connection(self):
-        other = connection.Database.connect(dbname=connection.settings_dict["NAME"], port=6432)
+        other = connection.Database.connect(dbname=connection.settings_dict["NAME"], port=connections["pooled"].settings_dict["PORT"])
         other.autocommit = True
         self.addCleanup(other.close)
 
