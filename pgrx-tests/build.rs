@@ -95,7 +95,7 @@ fn blocks_of(page: &Path) -> Result<Vec<Block>, String> {
     blocks::parse(&std::fs::read_to_string(page).expect("a page"))
 }
 
-/// Leaves out each page whose statements and outputs are tested already, as a page of today or of a later release.
+/// Leaves out each page whose statements and outputs are tested already, as a page of today.
 fn stored_pages() -> String {
     let today = [
         vec!["README.md".into()],
@@ -105,18 +105,17 @@ fn stored_pages() -> String {
         pages_with_sql("docs/older-releases"),
     ]
     .concat();
-    let mut tested = Vec::from_iter(today.iter().flat_map(|page| blocks_of(page)));
+    let tested = Vec::from_iter(today.iter().flat_map(|page| blocks_of(page)));
     let manuals = files(Path::new(STORED_MANUALS), "md");
     let releases = manuals.iter().map(|manual| stem(manual).to_owned());
     let version = extension_version();
     let mut modules = String::new();
-    for release in long::chosen_releases(releases.collect(), &version) {
+    for release in releases {
         let mut tests = String::new();
         for (path, page) in blocks::stored_pages(Path::new("."), &release, &version) {
             if !tested.iter().any(|other| blocks::begins_with(other, &page)) {
                 let name = path.trim_start_matches("docs/").trim_end_matches(".md");
                 tests += &test(name, &[&release, &path]);
-                tested.push(page);
             }
         }
         modules += &module(&format!("v{release}"), &tests);

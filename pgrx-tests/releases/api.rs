@@ -1,10 +1,10 @@
-//! Programs keep working: everything that a stored release offered is still there.
+//! Programs keep working: everything that the previous release offered is still there.
 
 use crate::claims::support::cluster::{Cluster, Database};
 use std::collections::HashSet;
 use std::path::Path;
 
-/// The union of the API lists of all stored releases. `pgrx-tests/releases/tools/keep-release` adds to it.
+/// The previous release's API, which `tools/keep-release` has listed.
 const RELEASED_API: &str = include_str!("api.txt");
 
 /// Returns the lines of `api.txt` that the database and this checkout no longer offer.
@@ -27,7 +27,7 @@ fn lost(database: &Database) -> Vec<String> {
 }
 
 #[test]
-fn everything_that_a_release_offered_is_still_offered() {
+fn everything_that_the_previous_release_offered_is_still_offered() {
     let database = Database::with_modules(Cluster::shared(), "all");
     assert_eq!(lost(&database), [""; 0]);
 }

@@ -1,5 +1,5 @@
 //! The files of a stored release never change. `pgrx-tests/releases/tools/keep-release` adds a release's files to `frozen.sha256`.
-//! All releases share `api.txt`, so the script replaces that file's hash when it adds lines to it.
+//! It also replaces the previous release's manual and `api.txt`, of which only one version is stored.
 
 use sha2::{Digest, Sha256};
 use std::path::Path;
@@ -22,19 +22,14 @@ fn the_files_of_stored_releases_are_unchanged() {
 #[test]
 fn every_stored_release_is_frozen() {
     assert!(FROZEN.contains("releases/api.txt\n"), "api.txt");
+    assert!(FROZEN.contains("releases/manual/"), "the manual");
 
     let entries = std::fs::read_dir(root().join("pgrx-tests/releases")).expect("the releases");
     for entry in entries {
         let name = entry.expect("a file").file_name();
-        let Some(version) = name.to_str().and_then(|name| name.strip_suffix(".tar.gz")) else {
-            continue;
-        };
-        let mut files = vec![format!("{version}.tar.gz")];
-        if version != "0.2.0" {
-            files.push(format!("manual/{version}.md"));
-        }
-        for file in files {
-            assert!(FROZEN.contains(&format!("releases/{file}\n")), "{file}");
+        let name = name.to_string_lossy();
+        if name.ends_with(".tar.gz") {
+            assert!(FROZEN.contains(&format!("releases/{name}\n")), "{name}");
         }
     }
 }

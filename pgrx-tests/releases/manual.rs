@@ -1,4 +1,4 @@
-//! Programs keep working: the SQL blocks of each stored release's manual run, and print what they printed.
+//! Programs keep working: the SQL blocks of the previous release's manual run, and print what they printed.
 //! `manual/<version>.md` is frozen. `manual/corrected/<version>.md` lists the outputs that have changed, with reasons.
 //! `manual/guides/<version>.txt` lists the pages that were written for a database without modules.
 
