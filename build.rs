@@ -20,11 +20,11 @@ fn main() {
             "cargo::warning=community_core supports only Linux: on macOS, errors lose their fields, can show private rows, and can restart the server"
         );
     }
-    if std::env::var_os("CARGO_FEATURE_PG_TEST").is_some() {
-        declare_optional_things();
-    } else {
-        println!("cargo::rustc-check-cfg=cfg(has, values(any()))");
-    }
+    #[cfg(feature = "pg_test")]
+    declare_optional_things();
+    #[cfg(not(feature = "pg_test"))]
+    println!("cargo::rustc-check-cfg=cfg(has, values(any()))");
 }
 
+#[cfg(feature = "pg_test")]
 include!("pgrx-tests/support/optional_things.rs");

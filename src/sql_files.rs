@@ -9,10 +9,27 @@ use include_dir::{Dir, DirEntry};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+/// The embedded folders of `sql/`. The update scripts and the extension's own SQL are omitted,
+/// because PostgreSQL reads them from its own directory.
 #[cfg(not(feature = "external_sql"))]
-static EMBEDDED: Dir = include_dir::include_dir!("$CARGO_MANIFEST_DIR/sql");
+static EMBEDDED: &[(&str, Dir)] = {
+    use include_dir::include_dir;
+    &[
+        ("common", include_dir!("$CARGO_MANIFEST_DIR/sql/common")),
+        (
+            "extension/migrations",
+            include_dir!("$CARGO_MANIFEST_DIR/sql/extension/migrations"),
+        ),
+        ("forum", include_dir!("$CARGO_MANIFEST_DIR/sql/forum")),
+        ("founders", include_dir!("$CARGO_MANIFEST_DIR/sql/founders")),
+        ("identity", include_dir!("$CARGO_MANIFEST_DIR/sql/identity")),
+        ("linkup", include_dir!("$CARGO_MANIFEST_DIR/sql/linkup")),
+        ("spaces", include_dir!("$CARGO_MANIFEST_DIR/sql/spaces")),
+        ("tenancy", include_dir!("$CARGO_MANIFEST_DIR/sql/tenancy")),
+    ]
+};
 #[cfg(feature = "external_sql")]
-static EMBEDDED: Dir = Dir::new("", &[]);
+static EMBEDDED: &[(&str, Dir)] = &[];
 
 /// Maps a path relative to `sql/` to the file's contents.
 type Files = BTreeMap<PathBuf, String>;
@@ -65,13 +82,10 @@ fn read(folder: &str) -> Files {
     // A root with the subfolder `extension` is a complete copy of `sql/`. Ignore the embedded files
     // then, or a file that was deleted from the root would still be returned.
     let has_checkout = roots.iter().any(|root| root.join("extension").is_dir());
-    let embedded = if folder.is_empty() {
-        Some(&EMBEDDED)
-    } else {
-        EMBEDDED.get_dir(folder)
-    };
-    if !has_checkout && let Some(embedded) = embedded {
-        add_embedded(embedded, &mut files);
+    if !has_checkout {
+        for (base, embedded) in EMBEDDED {
+            add_embedded(Path::new(base), embedded, Path::new(folder), &mut files);
+        }
     }
 
     // Add the first root last, so that its files overwrite those of the other roots.
@@ -82,14 +96,21 @@ fn read(folder: &str) -> Files {
     files
 }
 
-fn add_embedded(folder: &Dir, files: &mut Files) {
-    for entry in folder.entries() {
+/// Adds the files of `embedded` that are below `wanted`. Their own paths are relative to `base`.
+fn add_embedded(base: &Path, embedded: &Dir, wanted: &Path, files: &mut Files) {
+    let folder = base.join(embedded.path());
+    if !folder.starts_with(wanted) && !wanted.starts_with(&folder) {
+        return;
+    }
+
+    for entry in embedded.entries() {
         match entry {
-            DirEntry::Dir(inner) => add_embedded(inner, files),
-            DirEntry::File(file) => {
+            DirEntry::Dir(inner) => add_embedded(base, inner, wanted, files),
+            DirEntry::File(file) if folder.starts_with(wanted) => {
                 let text = String::from_utf8_lossy(file.contents());
-                files.insert(file.path().to_owned(), text.into_owned());
+                files.insert(base.join(file.path()), text.into_owned());
             }
+            DirEntry::File(_) => {}
         }
     }
 }
