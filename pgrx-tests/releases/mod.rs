@@ -6,5 +6,6 @@ mod former;
 mod frozen;
 mod manual;
 mod old_sessions;
+mod signatures;
 mod stored;
 pub mod upgrade;

@@ -31,7 +31,7 @@ fn unexpected_changes(client: &mut Client) -> Vec<String> {
     changes.iter().map(|row| row.get(0)).collect()
 }
 
-fn versions() -> Vec<String> {
+pub fn all_versions() -> Vec<String> {
     let files = std::fs::read_dir(FOLDER)
         .expect("the stored releases")
         .flatten();
@@ -47,7 +47,11 @@ fn versions() -> Vec<String> {
     for first in ["0.2.0", "0.3.0"] {
         assert!(versions.iter().any(|version| version == first), "{first}");
     }
-    chosen_releases(versions, env!("EXTENSION_VERSION"))
+    versions
+}
+
+fn versions() -> Vec<String> {
+    chosen_releases(all_versions(), env!("EXTENSION_VERSION"))
 }
 
 /// `upgrade` is a statement that returns its errors.

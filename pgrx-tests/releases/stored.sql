@@ -291,6 +291,9 @@ BEGIN
     ASSERT to_regclass('library_audit.audit_log_seal_hashtext_idx') IS NOT NULL, 'no log has B-trees on its owners';
 END $$;
 
+-- After this grant, which the manual shows for a migration role, the dump names every routine. Every server has pg_monitor.
+GRANT EXECUTE ON ALL ROUTINES IN SCHEMA community_core TO pg_monitor;
+
 CREATE TABLE public.kept_checkpoint AS SELECT community_core.audit_checkpoint() AS checkpoint;
 CREATE TABLE public.kept_exports AS
 SELECT l.log, e.number, e.line FROM community_core.audit_logs() l, community_core.export_audit(l.log::regclass) WITH ORDINALITY AS e (line, number);

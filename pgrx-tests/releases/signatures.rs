@@ -1,0 +1,49 @@
+//! Dumps, update scripts and `pg_upgrade` name the routines and C symbols of their release, so none may vanish.
+
+use super::stored::all_versions;
+use crate::claims::support::client::run;
+use crate::claims::support::cluster::{Cluster, Database, add_extension_file};
+use crate::claims::support::populated::texts;
+use crate::claims::support::stored::unpacked;
+
+const SIGNATURES: &str = "
+    SELECT oid::regprocedure::text FROM pg_proc WHERE pronamespace = 'community_core'::regnamespace";
+
+/// Returns a database with the extension of a stored release, and without modules. PostgreSQL looks up the symbol of
+/// each C function that the install script creates.
+fn installed(version: &str) -> Database<'static> {
+    let script = unpacked(version, "./install.sql");
+    add_extension_file(&format!("community_core--{version}.sql"), script.as_bytes());
+    let database = Database::bare(Cluster::shared());
+    let create = format!(
+        "SET community_core.modules = 'none'; CREATE EXTENSION community_core VERSION '{version}'"
+    );
+    run(&mut database.connect(), &create);
+    database
+}
+
+#[test]
+fn each_signature_and_symbol_of_every_stored_release_exists() {
+    let present = texts(&mut Database::engines().connect(), SIGNATURES);
+    let mut lost = Vec::new();
+    for version in all_versions() {
+        let signatures = texts(&mut installed(&version).connect(), SIGNATURES);
+        assert!(signatures.len() > 50, "{version}: {signatures:?}");
+        let missing = signatures.iter().filter(|one| !present.contains(one));
+        lost.extend(missing.map(|one| format!("{version}: {one}")));
+    }
+    assert_eq!(lost, [""; 0]);
+}
+
+#[test]
+fn a_dump_with_a_grant_on_all_routines_restores_with_that_grant() {
+    let database = installed("0.13.0");
+    let grant = "GRANT EXECUTE ON ALL ROUTINES IN SCHEMA community_core TO pg_monitor";
+    run(&mut database.connect(), grant);
+    let granted =
+        format!("{SIGNATURES} AND has_function_privilege('pg_monitor', oid, 'EXECUTE') ORDER BY 1");
+
+    let before = texts(&mut database.connect(), &granted);
+    let after = texts(&mut database.restored().connect(), &granted);
+    assert_eq!(after, before);
+}
