@@ -9,6 +9,13 @@ use crate::claims::support::stored::unpacked;
 const SIGNATURES: &str = "
     SELECT oid::regprocedure::text FROM pg_proc WHERE pronamespace = 'community_core'::regnamespace";
 
+/// Release 0.3.0 gave these functions optional arguments. A stub with the former signature would make calls of the
+/// present one ambiguous, so `docs/older-releases/upgrading.md` has a step for such dumps instead.
+const REPLACED: [&str; 2] = [
+    "0.2.0: community_core.audit_changes(regclass,regclass,jsonb,text[])",
+    "0.2.0: community_core.create_retention_policy(regclass,text,interval,text,jsonb,regclass,text,text)",
+];
+
 /// Returns a database with the extension of a stored release, and without modules. PostgreSQL looks up the symbol of
 /// each C function that the install script creates.
 fn installed(version: &str) -> Database<'static> {
@@ -32,7 +39,8 @@ fn each_signature_and_symbol_of_every_stored_release_exists() {
         let missing = signatures.iter().filter(|one| !present.contains(one));
         lost.extend(missing.map(|one| format!("{version}: {one}")));
     }
-    assert_eq!(lost, [""; 0]);
+    lost.sort();
+    assert_eq!(lost, REPLACED);
 }
 
 #[test]
