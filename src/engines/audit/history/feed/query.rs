@@ -6,9 +6,11 @@
 //! they use the caller's search path, which the log's policies may need. Their plans are not
 //! cached, since the best index depends on the values of the filters.
 
+use crate::attachment::table::Table;
 use crate::engines::audit::history::audited_row::AuditedRow;
 use crate::engines::audit::history::order;
 use crate::engines::audit::log::KeyType;
+use crate::engines::audit::log::removal::statistics::has_statistics;
 use crate::engines::audit::reading::entry::{LogEntry, OWN_COLUMNS, microseconds, timestamp};
 use crate::engines::audit::reading::image;
 use crate::engines::audit::reading::key;
@@ -35,10 +37,6 @@ SELECT true FROM pg_index WHERE indrelid = $1 AND indkey[0] = $2 AND indisvalid 
 const HAS_HASH_INDEX: &str = "
 SELECT true FROM pg_index WHERE indrelid = $1 AND indkey[0] = 0 AND indisvalid
    AND pg_get_expr(indexprs, indrelid) = format('hashtext(%I)', $2) AND NOT row_security_active($1)";
-
-const HAS_STATISTICS: &str = "
-SELECT true FROM pg_stats s, pg_class c
-WHERE c.oid = $1 AND s.tablename = c.relname AND s.schemaname = (SELECT nspname FROM pg_namespace WHERE oid = c.relnamespace) LIMIT 1";
 
 /// The length limit in the WHERE clause of the partial index on `(context, id)`. Older logs have
 /// that index, and `status()` can suggest creating it.
@@ -171,7 +169,7 @@ impl FeedQuery {
     /// would expect so few of them that it sorts them all for each page.
     pub fn avoid_blind_sort(&mut self) {
         let log = &self.scope.layout.log;
-        let is_analyzed = || query::is_true(HAS_STATISTICS, &[log.table.into()]);
+        let is_analyzed = || has_statistics(&Table::existing(log.table));
         if !self.scope.is_whole_log && !log.owner_switch().run(is_analyzed) {
             self.planner_settings = IN_INDEX_ORDER;
         }

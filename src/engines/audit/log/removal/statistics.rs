@@ -22,14 +22,19 @@ pub const CHECK: DailyCheck = DailyCheck {
     run: analyze,
 };
 
+/// The names are parameters, because a join with `pg_class` would make `pg_stats` read the columns
+/// of all tables.
 const HAS_STATISTICS: &str =
     "SELECT true FROM pg_stats WHERE schemaname = $1::name AND tablename = $2::name LIMIT 1";
 
+/// Checks whether the table has been analyzed, as far as the current user can see in `pg_stats`.
+pub fn has_statistics(table: &Table) -> bool {
+    let name = &table.name;
+    let arguments = [name.schema.as_str().into(), name.relation.as_str().into()];
+    Snapshot::Latest.run(|| query::is_true(HAS_STATISTICS, &arguments))
+}
+
 fn logs_with_statistics() -> Vec<Table> {
-    let has_statistics = |Table { name, .. }: &Table| {
-        let arguments = [name.schema.as_str().into(), name.relation.as_str().into()];
-        Snapshot::Latest.run(|| query::is_true(HAS_STATISTICS, &arguments))
-    };
     let logs = find::all().into_iter().filter_map(Table::of);
     logs.filter(|log| log_and_seals(log).iter().any(has_statistics))
         .collect()
