@@ -618,6 +618,8 @@ class Verifier:
                 yield "column %s was added later: older entries show the value that it was added with" % name
         if self.log.get("only") is not None or any(chain.after for chain in self.chains.values()):
             yield "the export is only a part of the log; --partial compares that part with a checkpoint"
+        if self.log.get("omits_unsealed"):
+            yield "the export does not list entries without a seal; export_audit and verify_audit find them"
 
     def seal(self, seal):
         chain = self.chains.setdefault(seal["chain"], Chain(seal["chain"]))

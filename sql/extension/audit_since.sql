@@ -26,6 +26,7 @@ COMMENT ON FUNCTION export_audit_since(regclass, text) IS
 $$Exports the entries added since a checkpoint, in the format of `export_audit`.
 
 Each chain and lane is exported from its position in the checkpoint, or from its start if the checkpoint does not list it.
+The function does not read older entries, and does not search for entries that are missing from the hash chains.
 
 Arguments:
 - log: A log that the caller owns or audits.

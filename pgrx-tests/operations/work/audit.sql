@@ -23,6 +23,7 @@ one: SELECT community_core.audit_feed('notes', context => 'edit')
 one: SELECT community_core.audit_row_at('notes', '<i>', (SELECT at FROM moments WHERE name = 'inserted'))
 one: SELECT community_core.erase_audit_record('notes', '<i>')
 one: SELECT community_core.audit_checkpoint()
+one: SELECT community_core.export_audit_since('side.audit_log', community_core.audit_checkpoint())
 all: UPDATE notes SET body = 'bulk <i>' WHERE id % 4 = 0
 all: SELECT community_core.audit_table_at('notes', (SELECT at FROM moments WHERE name = 'inserted'))
 all: SELECT community_core.verify_recording('notes')

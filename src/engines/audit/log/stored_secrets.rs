@@ -18,7 +18,8 @@ use super::personal::{Salt, Secret};
 use crate::pg::rows::jsonb_format::{self, JsonbElement};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
-use serde_json::{Value, json};
+use serde::Serialize;
+use serde_json::Value;
 
 pub type SaltSeed = [u8; 16];
 
@@ -45,21 +46,38 @@ pub fn write(seed: Option<&SaltSeed>, secrets: &[Secret]) -> Vec<u8> {
     jsonb_format::array(objects.iter().map(|object| JsonbElement::Container(object)))
 }
 
-/// Converts a stored value to the long form, because an export must never contain a seed. The keys
-/// are ordered as `jsonb` orders them, so both forms are exported alike.
-pub fn exported(text: &str) -> Option<Value> {
+/// The column `personal` as an export shows it, which is always the long form.
+#[derive(Serialize)]
+#[serde(untagged)]
+pub enum Exported {
+    AsStored(Value),
+    Expanded(Vec<ExpandedSecret>),
+}
+
+/// The fields are in the order of `jsonb`, so that both stored forms are exported alike.
+#[derive(Serialize)]
+pub struct ExpandedSecret {
+    salt: Option<Salt>,
+    column: String,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    inside: bool,
+    person: Option<String>,
+}
+
+/// Converts a stored value to the long form, because an export must never contain a seed.
+pub fn exported(text: &str) -> Option<Exported> {
     let Some(secrets) = read_compact(text) else {
-        return serde_json::from_str(text).ok();
+        return serde_json::from_str(text).ok().map(Exported::AsStored);
     };
-    let object = |secret: Secret| {
-        let mut object = json!({"salt": secret.salt, "column": secret.column});
-        if secret.inside {
-            object["inside"] = true.into();
-        }
-        object["person"] = secret.person.into();
-        object
+    let expand = |secret: Secret| ExpandedSecret {
+        salt: secret.salt,
+        column: secret.column,
+        inside: secret.inside,
+        person: secret.person,
     };
-    Some(secrets.into_iter().map(object).collect())
+    Some(Exported::Expanded(
+        secrets.into_iter().map(expand).collect(),
+    ))
 }
 
 /// Gives each secret its salt. The halves of `sha256(seed || n)` are the salts `2n` and `2n + 1`.

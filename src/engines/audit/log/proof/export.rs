@@ -8,6 +8,7 @@
 //! - note: metadata in the log's hash chain `~notes`, such as a rename
 
 use super::checkpoint;
+use super::export_line::SealWriter;
 use super::scope::ProofScope;
 use crate::engines::audit::log::hash::START;
 use crate::engines::audit::log::note::{self, CHAIN as NOTES};
@@ -15,13 +16,13 @@ use crate::engines::audit::log::removal::pack;
 use crate::engines::audit::log::sealing::{lane, unsealed};
 use crate::engines::audit::log::setup::protection;
 use crate::engines::audit::log::shape::LogShape;
-use crate::engines::audit::log::{Log, statements, stored_secrets};
+use crate::engines::audit::log::{Log, statements};
 use crate::error;
 use crate::pg::context::{IN_INDEX_ORDER, with_settings};
-use crate::pg::query::{self, Record};
+use crate::pg::query;
 use crate::pg::transaction::rewrite;
 use pgrx::pg_sys::Oid;
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 use std::collections::{BTreeMap, VecDeque};
 
 /// The sequence number after which the export of each chain begins. Notes are always exported in
@@ -42,7 +43,7 @@ pub struct Export {
     /// The chains that remain to be exported, each with the sequence number after which to
     /// continue.
     chains: BTreeMap<String, i64>,
-    lines: VecDeque<Value>,
+    lines: VecDeque<String>,
 }
 
 impl Export {
@@ -70,7 +71,15 @@ impl Export {
             Since::Number(number) => *number,
             Since::Sizes(sizes) => sizes.get(chain).copied().unwrap_or(0),
         };
-        let mut lines = VecDeque::from([header(&log, only)]);
+        // The search for entries without a seal reads the whole log, so the export since a
+        // checkpoint omits it.
+        let lists_unsealed = matches!(since, Since::Number(_));
+        let mut first_line = header(&log, only);
+        if !lists_unsealed {
+            first_line["omits_unsealed"] = true.into();
+        }
+
+        let mut lines = vec![first_line];
         let mut sealed = log.owner_switch().run(|| {
             for (chain, (size, hash)) in &ends {
                 let after = after(chain).min(*size);
@@ -79,14 +88,16 @@ impl Export {
                 } else {
                     None
                 };
-                lines.push_back(json!({
+                lines.push(json!({
                     "chain": chain,
                     "head": [size, hex::encode(hash)],
                     "after": after,
                     "hash": hex::encode(previous.unwrap_or(START)),
                 }));
             }
-            lines.extend(unsealed_entries(&log, only));
+            if lists_unsealed {
+                lines.extend(unsealed_entries(&log, only));
+            }
             query::values::<String>(&log.sql(statements::SEALED_CHAINS), &[])
         });
 
@@ -97,7 +108,7 @@ impl Export {
         Export {
             table,
             chains: chains.collect(),
-            lines,
+            lines: lines.iter().map(Value::to_string).collect(),
         }
     }
 
@@ -105,6 +116,7 @@ impl Export {
     /// full, puts the chain back into `self.chains` to be continued.
     fn read(&mut self, chain: String, after: i64) {
         let log = Log::open(self.table);
+        let writer = SealWriter::new(&log, &chain);
         let mut last = after;
         let read = || {
             query::for_each(
@@ -119,26 +131,10 @@ impl Export {
 
                     let seals = pack::unpack(&chain, found).enumerate();
                     for (index, seal) in seals.filter(|(_, seal)| seal.sequence > after) {
-                        let text = |column| {
-                            if index == 0 {
-                                found.get::<String>(column)
-                            } else {
-                                None
-                            }
-                        };
-                        let personal = text(6).and_then(|text| stored_secrets::exported(&text));
                         last = seal.sequence;
-                        self.lines.push_back(json!({
-                            "chain": chain,
-                            "sequence": last,
-                            "written_at": seal.written_at,
-                            "digest": hex::encode(seal.digest),
-                            "hash": hex::encode(seal.hash),
-                            "entry": text(5),
-                            "values": text(8).map(|_| values(&log, found)),
-                            "personal": personal,
-                            "order": text(7),
-                        }));
+                        // The other columns of a packed row belong to its first seal.
+                        let row = (index == 0).then_some(found);
+                        self.lines.push_back(writer.line(&seal, row));
                     }
                 },
             );
@@ -161,16 +157,8 @@ impl Iterator for Export {
             let (chain, after) = self.chains.pop_first()?;
             self.read(chain, after);
         }
-        self.lines.pop_front().map(|line| line.to_string())
+        self.lines.pop_front()
     }
-}
-
-/// Returns an entry's non-NULL values as hexadecimal bytes by column name, from a result row of
-/// [`statements::EXPORT`].
-fn values(log: &Log, row: &Record) -> Map<String, Value> {
-    (log.columns.iter().zip(log.values(row, 9)))
-        .filter_map(|(column, value)| Some((column.name.clone(), hex::encode(value?).into())))
-        .collect()
 }
 
 fn header(log: &Log, only: Option<&str>) -> Value {

@@ -12,6 +12,7 @@ pub mod chain;
 pub mod checkpoint;
 pub mod entries;
 pub mod export;
+mod export_line;
 pub mod fault;
 pub mod pruned_ranges;
 pub mod scope;
