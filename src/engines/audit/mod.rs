@@ -111,6 +111,7 @@ fn create_audit_log(
         required(log, "log").oid(),
         chain_by.map(|names| names.0),
         erasable.map(|names| names.0),
+        log::owner_indexes::SealIndexes::ByOwner,
     );
 }
 

@@ -13,6 +13,7 @@ use super::protection;
 use crate::attachment::check::refuse_citus;
 use crate::attachment::locks::SetupLocks;
 use crate::engines::audit::log::note::{self, NoteEvent};
+use crate::engines::audit::log::owner_indexes::SealIndexes;
 use crate::engines::audit::log::proof::fault::FaultKind;
 use crate::engines::audit::log::proof::verify;
 use crate::engines::audit::log::sealing::seal;
@@ -35,7 +36,12 @@ use pgrx::pg_sys::{self, Oid};
 use pgrx::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 
-pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<String>>) {
+pub fn create(
+    table: Oid,
+    chain_by: Option<Vec<String>>,
+    erasable: Option<Vec<String>>,
+    indexes: SealIndexes,
+) {
     catalog::require_own_table(table);
     refuse_citus(&[table]);
     let mut locks = SetupLocks::default()
@@ -108,7 +114,7 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
 
     let is_new = before.is_none() && !exists(&log.seal);
     log.attach_side_tables();
-    log.owner_switch().run(|| create_side_tables(&log));
+    log.owner_switch().run(|| create_side_tables(&log, indexes));
     log.attach_side_tables();
     protection::install(&log);
     if !log.spec.erasable.is_empty() {
@@ -404,7 +410,7 @@ fn exists(table: &str) -> bool {
 }
 
 /// Creates any missing side tables, and revokes all other roles' privileges on both.
-fn create_side_tables(log: &Log) {
+fn create_side_tables(log: &Log, indexes: SealIndexes) {
     let seal = &log.seal;
     let head = &log.head;
     let key_type = log.key_type().sql();
@@ -429,7 +435,7 @@ fn create_side_tables(log: &Log) {
     if !log.spec.erasable.is_empty()
         && let Some(seals) = table_named(seal)
     {
-        owner_indexes::create(log, seals);
+        owner_indexes::create(log, seals, indexes);
     }
 
     // This index finds a chain's erasure records. Building it on an existing table would block the
