@@ -90,7 +90,7 @@ Returns: Each log that had entries about the person, and their number.
 
 Errors:
 - 42501: Logs with erasable columns exist, and the caller owns none of them.
-- 55000: A log is under a legal hold with `on_hold = wait`, or a log failed and nothing was erased.
+- 55000: A legal hold defers a log's erasures, or a log failed and nothing was erased.
 
 Example:
 SELECT * FROM community_core.erase_audit_subject('11111111-1111-4111-8111-111111111111');
@@ -162,8 +162,7 @@ $$Turns an audit log back into an ordinary table, and records that fact in its h
 The entries and their hashes are retained. A later `create_audit_log` continues the chains, so `verify_audit` reports what was changed in
 between.
 
-Erasures of people that wait for their deadline are first carried out in this log, because no undo can follow. Under a legal
-hold, the call only warns about them.
+Erasures that wait for their deadline, or that an ended legal hold has deferred, are first carried out in this log.
 
 Arguments:
 - log: A log owned by the caller.
@@ -172,7 +171,7 @@ Errors:
 - 22004: A required argument is NULL.
 - 2BP01: A table is still recorded in the log.
 - 42501: The caller does not own the table.
-- 55000: The table is not an audit log.
+- 55000: The table is not an audit log, or a legal hold defers its erasures.
 
 Example:
 SELECT community_core.drop_audit_log('staff_actions');
@@ -206,7 +205,7 @@ Returns: Each log that had entries about the person, and their number.
 Errors:
 - 22004: `actor` is NULL.
 - 42501: The caller does not own `log`. Or logs with erasable columns exist, and the caller owns none of them.
-- 55000: The table is not an audit log, a log is under a legal hold with `on_hold = wait`, or a log failed and nothing
+- 55000: The table is not an audit log, a legal hold defers a log's erasures, or a log failed and nothing
   was erased.
 
 Example:

@@ -181,7 +181,7 @@ Errors:
 - 22004: A required argument is NULL.
 - 22023: The table is a partition or is not audited, the key is invalid, or the log cannot erase records.
 - 42501: The caller does not own the log.
-- 55000: A log is under a legal hold with `on_hold = wait`. The commit raises this if it has more to erase, and the
+- 55000: A legal hold defers a log's erasures. The commit raises this if it has more to erase, and the
   hold was placed after the call.
 
 Example:

@@ -32,8 +32,8 @@ Arguments:
   that is loaded from a schema dump. The first call stores that choice in a trigger on the table, and blocks its writers.
 - exclude: Additional columns to exclude from the log, each as `table.column`.
 - log: The log for newly audited tables. NULL means the one that your tables in the schema use. If there is none, the call creates
-  `audit_log` in the schema that `community_core.side_schema` names, or else in `<schema>_audit`. That log has 16 `lanes`,
-  and `on_hold` set to `wait`. It also gets `compact_seals`, unless `set_option` would reject that option.
+  `audit_log` in the schema that `community_core.side_schema` names, or else in `<schema>_audit`. That log has 16 `lanes`.
+  It also gets `compact_seals`, unless `set_option` would reject that option.
 
 Returns: One row for each table, ordered by name: the qualified `table_name`, whether it is `recorded`, its `log`, and its
 `excluded` columns. The `note` says why it was skipped, or what an undo or an erasure cannot do for it. It also reports a

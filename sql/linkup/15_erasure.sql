@@ -185,15 +185,29 @@ BEGIN
         phone_hash = coalesce(known_hash,
             pg_catalog.encode(pg_catalog.sha256(pg_catalog.convert_to(gone, 'UTF8')), 'hex'))
     WHERE u.id = person.id;
-    -- That UPDATE fires erase_copies, which needs the account.
+    -- That UPDATE fires erase_copies, which needs the account, and erase_from_logs.
     DELETE FROM @schema@.auth_user_map m WHERE m.user_id = person.id;
-    PERFORM community_core.erase_audit_subject(person.id);
     PERFORM @schema@.log_admin_action('delete_user', 'users', person.id);
     RETURN true;
 END;
 $$;
 COMMENT ON FUNCTION erase_user(uuid) IS
     'Soft-deletes a user and erases the personal data that need not be kept. Returns false if there is no such user. Volatile. For delete_user.';
+
+-- This is a trigger, because a legal hold defers an erasure in a trigger, but refuses a direct call.
+-- Its name sorts after those of the triggers that write to admin_audit_log.
+CREATE OR REPLACE FUNCTION @private@.erase_from_logs() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM community_core.erase_audit_subject(NEW.id);
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION @private@.erase_from_logs() IS
+    'Trigger: erases a deleted user from the audit logs, at once or after a legal hold.';
+CREATE OR REPLACE TRIGGER users_remove_from_logs AFTER UPDATE OF phone_e164 ON users
+    FOR EACH ROW WHEN (NEW.phone_e164 = 'deleted:' || NEW.id AND OLD.phone_e164 <> NEW.phone_e164)
+    EXECUTE FUNCTION @private@.erase_from_logs();
 
 CREATE OR REPLACE FUNCTION delete_user(user_id uuid) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -208,7 +222,7 @@ COMMENT ON FUNCTION delete_user(uuid) IS
 $$Soft-deletes a user, and returns false if there is no such user.
 
 It erases the personal data, also from the audit logs, and cancels the user's open LinkUps. The data that safety and accounting need stays
-without a name.
+without a name. A log under a legal hold is erased after the hold.
 Arguments:
 - user_id: The user, by the id in `users`.
 Errors:

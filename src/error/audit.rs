@@ -148,9 +148,12 @@ errors! {
     cut_without_keep(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot prune audit log {log}: no retention period (option \"keep\") is set",
         "Set a retention period, as in community_core.set_option({log}, 'keep', '7 years')." quoting log;
-    lost_on_hold(log: &str) ERRCODE_WARNING,
-        "audit log {log} lost its options with its triggers, so on_hold is now \"wait\": a legal hold defers erasures",
-        "To erase during a hold, run SELECT community_core.set_option({log}, 'on_hold', 'erase')" quoting log;
+    drop_on_hold(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot drop audit log {log} during its legal hold, because the deferred erasures would be lost",
+        "To lift the legal hold, call community_core.set_option({log}, 'hold', NULL)." quoting log;
+    erased_on_hold(log: &str) ERRCODE_WARNING,
+        "audit log {log} is on hold, and this erasure removes values from it",
+        "To defer erasures during a hold, call community_core.set_option({log}, 'on_hold', NULL)." quoting log;
     cut_on_hold(log: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "audit log {log} is on hold: {reason}",
         "To lift the legal hold, call community_core.set_option({log}, 'hold', NULL)." quoting log;

@@ -10,13 +10,13 @@ DROP EXTENSION community_core CASCADE;
 SET community_core.modules = 'none';
 CREATE EXTENSION community_core;
 SELECT test.offered(hint, 1) AS repair FROM status() WHERE check_name = 'rule_lost' AND object = 'public_audit.audit_log' \gset
-\set said `psql -qXAt -o /dev/null -c :'repair' 2>&1`
+:repair;
 SELECT audit_changes('people', 'public_audit.audit_log', erasable => true);
 SELECT declare_people('people');
 DELETE FROM people;
 SELECT test.equal(count(*), 2, 'the held values remain') FROM public_audit.audit_log l WHERE l::text ~ 'Ada';
 
-SELECT substring(:'said' FROM 'WARNING.*on_hold.*HINT.*(SELECT.*)') \gexec
+SELECT set_option('public_audit.audit_log', 'on_hold', 'erase');
 INSERT INTO people VALUES (2, 'Bob');
 DELETE FROM people;
-SELECT test.equal(count(*), 0, 'after the hint, a deletion erases') FROM public_audit.audit_log l WHERE l::text ~ 'Bob';
+SELECT test.equal(count(*), 0, 'with on_hold = erase, a deletion erases') FROM public_audit.audit_log l WHERE l::text ~ 'Bob';

@@ -48,7 +48,7 @@ public.ledger_seal f belongs to an engine
 public.of_extension f belongs to an extension
 public.sessions f looks secret
 public.strangers f has another owner$$) FROM first;
-SELECT test.equal(string_agg(name || '=' || value, ' '), 'lanes=16 on_hold=wait compact_seals=on') FROM options('public_audit.audit_log') WHERE is_set;
+SELECT test.equal(string_agg(name || '=' || value, ' '), 'lanes=16 compact_seals=on') FROM options('public_audit.audit_log') WHERE is_set;
 INSERT INTO "User" VALUES (1, 'Ada', 'secret');
 UPDATE "User" SET name = 'Ida';
 INSERT INTO "a.b;<log>" VALUES (1, 1);

@@ -1,5 +1,5 @@
 -- modules: forum
--- A log is under a legal hold, with on_hold set to 'wait'. A user and an account are deleted and
+-- A log is under a legal hold. A user and an account are deleted and
 -- retention removes a visit; then the hold is lifted.
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE payouts (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE SET NULL, body text);
@@ -13,7 +13,7 @@ INSERT INTO payouts VALUES (1, 1, 'fee'), (2, 2, 'other');
 INSERT INTO visits VALUES (2, '2020-01-01', 'visit');
 INSERT INTO drafts VALUES (1, test.id(1), 'draft');
 SELECT test.fails($$SELECT set_option('audit_log', 'on_hold', 'later')$$, '22023', 'erase or wait');
-SELECT set_option('audit_log', 'on_hold', 'wait'), set_option('audit_log', 'hold', 'Inquiry 12');
+SELECT set_option('audit_log', 'hold', 'Inquiry 12');
 
 SELECT test.fails('SELECT ' || call, '55000', 'on hold') FROM unnest(ARRAY[
     $$erase_person('users', '1')$$, $$erase_audit_record('payouts', '1')$$, $$erase_audit_actor('1')$$, 'erase_audit_subject(test.id(1))']) call;

@@ -12,7 +12,7 @@ DELETE FROM users WHERE id = 1;
 -- The session has looked for former logs already.
 CREATE TABLE new_log (LIKE audit_log INCLUDING ALL);
 SELECT create_audit_log('new_log', erasable => '{actor_id,old_data,new_data}'), audit_changes('notes', 'new_log');
-SELECT set_option('audit_log', 'hold', 'A dispute');
+SELECT set_option('audit_log', 'on_hold', 'erase'), set_option('audit_log', 'hold', 'A dispute');
 DELETE FROM users WHERE id = 2;
 SELECT test.equal(count(*), 0, 'entries with values in the former log') FROM audit_log WHERE new_data IS NOT NULL;
 

@@ -14,7 +14,7 @@ DELETE FROM users WHERE id = 2;
 SELECT test.holds(:'said' ~ 'WARNING.*discarded.*: 2', :'said');
 
 SELECT stop_audit_changes(name) FROM unnest('{users,diaries,comments}'::regclass[]) AS name;
-\set said `psql -qXAt -c BEGIN -c "SELECT community_core.set_option('public_audit.audit_log', 'hold', 'Inquiry')" -c "SELECT community_core.drop_audit_log('public_audit.audit_log')" -c "SELECT test.logged('name')" 2>&1`
+\set said `psql -qXAt -c BEGIN -c "SELECT community_core.set_option('public_audit.audit_log', name, value) FROM (VALUES ('on_hold', 'erase'), ('hold', 'Inquiry')) o (name, value)" -c "SELECT community_core.drop_audit_log('public_audit.audit_log')" -c "SELECT test.logged('name')" 2>&1`
 SELECT test.holds(:'said' ~ 'WARNING.*is on hold.*ada, bob', :'said');
 
 SELECT drop_audit_log('public_audit.audit_log');

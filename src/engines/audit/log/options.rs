@@ -11,7 +11,6 @@ use super::removal::waiting;
 use super::sealing::{lane, seal};
 use super::setup::auditor;
 use super::{LANES, Log, accepted, name_list};
-use crate::attachment::module_script;
 use crate::attachment::options::{self, OptionDefinition};
 use crate::pg::context::with_settings;
 use crate::pg::library;
@@ -28,7 +27,7 @@ const HOLD: &str = "hold";
 pub const ON_HOLD: OptionDefinition = OptionDefinition {
     name: "on_hold",
     accepts: "erase or wait",
-    default: Some("erase"),
+    default: Some("wait"),
     description: "Decides whether erasures run or are deferred during a legal hold.",
     applies: is_log,
     parse: |text| Some(text.trim().to_lowercase()).filter(|word| word == "erase" || word == "wait"),
@@ -197,21 +196,6 @@ pub fn sealed(table: Oid) -> Vec<(&'static str, Option<String>)> {
     let terms = attempt_unless_locked(|| note::terms(&log)).unwrap_or_default();
     let terms = terms.map(|terms| vec![(KEEP, terms.keep), (HOLD, terms.hold)]);
     terms.unwrap_or_default()
-}
-
-/// Sets `on_hold` to `wait`, with a warning, when a log is set up again after losing its triggers,
-/// as by `DROP EXTENSION`. The previous value is unknown, and `wait` destroys nothing if it is
-/// wrong.
-///
-/// Applies to logs under a legal hold, and to those with erasable columns, except that a module's
-/// log without a hold keeps its default.
-pub fn replace_lost_on_hold(log: &Log) {
-    if options::stored(log.table, ON_HOLD.name).is_none()
-        && (note::is_on_hold(log) || !log.spec.erasable.is_empty() && !module_script::is_running())
-    {
-        options::store_without_hook(log.table, ON_HOLD.name, Some("wait".to_owned()));
-        error::audit::lost_on_hold(&log.name()).report(pgrx::PgLogLevel::WARNING);
-    }
 }
 
 /// Writes a note with the stored options `keep` and `hold`, unless the notes already show these

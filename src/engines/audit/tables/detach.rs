@@ -41,7 +41,9 @@ pub fn stop_recording(table: Oid) {
     stopped::unmark(table);
 }
 
-/// Turns a log back into an ordinary table, or raises an error if audited tables still write to it.
+/// Turns a log back into an ordinary table, or raises an error if audited tables still write to it,
+/// or a legal hold defers its erasures.
+///
 /// Drops the side tables only if they and the log are empty. `erase_waiting_people` gets the log
 /// while its entries can still be erased.
 pub fn drop_log(table: Oid, erase_waiting_people: fn(Oid)) {
@@ -62,17 +64,17 @@ pub fn drop_log(table: Oid, erase_waiting_people: fn(Oid)) {
         ));
     }
 
-    // Check the hold as well as the queue, because the deletions of declared people are deferred
+    // Check the hold and not the queue, because the deletions of declared people are deferred
     // without a row in `postponed_erasure`.
-    if postponed::defers_erasures(&log) || postponed::due().contains(&table) {
-        pgrx::warning!(
-            "any erasures that a legal hold deferred in {} are discarded: delete the affected rows from that table once the hold has ended",
-            log.name()
-        );
+    if !log.spec.erasable.is_empty() && postponed::defers_erasures(&log) {
+        error::raise(error::audit::drop_on_hold(&log.name()));
     }
 
     log.attach_side_tables();
     erase_waiting_people(table);
+    while postponed::due().contains(&table) {
+        postponed::carry_out_in(table);
+    }
 
     let sides: Vec<_> = log
         .spec

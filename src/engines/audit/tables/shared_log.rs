@@ -5,9 +5,7 @@ use crate::attachment::feature::FeatureSpec;
 use crate::attachment::table::Table;
 use crate::attachment::{side_tables, store};
 use crate::engines::audit::log::audited_tables;
-use crate::engines::audit::log::options::{
-    COMPACT_SEALS, ON_HOLD, OPTIONS, refusal_of_compact_seals,
-};
+use crate::engines::audit::log::options::{COMPACT_SEALS, OPTIONS, refusal_of_compact_seals};
 use crate::engines::audit::log::{LANES, Log, table_name};
 use crate::engines::audit::recording;
 use crate::engines::audit::recording::setup::{self, DEFAULT_LOG};
@@ -102,7 +100,6 @@ pub fn create(tables: &[&Table]) -> Option<Oid> {
     for lanes in OPTIONS.iter().filter(|option| option.name == LANES) {
         lanes.set(log, Some("16"));
     }
-    ON_HOLD.set(log, Some("wait"));
     if refusal_of_compact_seals().is_none() {
         COMPACT_SEALS.set(log, Some("on"));
     }

@@ -163,10 +163,7 @@ fn warn_of_hold(log: &Log) {
     }
     let now = Some((message_start(), log.table));
     if CHECKED.replace(now) != now && note::is_on_hold(log) {
-        warning!(
-            "audit log {} is on hold, and this erasure removes values from it",
-            log.name()
-        );
+        error::audit::erased_on_hold(&log.name()).report(PgLogLevel::WARNING);
     }
 }
 

@@ -74,30 +74,33 @@ pub fn due() -> Vec<Oid> {
 }
 
 pub fn carry_out() {
-    for table in due() {
-        let read = || {
-            query::rows(NEXT, &[table.into()], |row| {
-                (row.required::<String>(1), row.get::<Vec<String>>(2))
-            })
-        };
-        let mut next = state::as_owner_of(TABLE, read).unwrap_or_default();
+    due().into_iter().for_each(carry_out_in);
+}
 
-        // The database owner could insert any subject into `postponed_erasure`. So in a log that
-        // the current user does not own, erase only account uuids. Other subjects stay queued until
-        // that user is granted the role of the log's owner.
-        let log = Log::look_up(table);
-        if log.is_ok() && !access::owns(table) {
-            next.retain(|(subject, _)| claims::uuid(subject).is_some());
-        }
+/// Runs the next batch of the erasures that were postponed in the log `table`.
+pub fn carry_out_in(table: Oid) {
+    let read = || {
+        query::rows(NEXT, &[table.into()], |row| {
+            (row.required::<String>(1), row.get::<Vec<String>>(2))
+        })
+    };
+    let mut next = state::as_owner_of(TABLE, read).unwrap_or_default();
 
-        let done: Vec<_> = next.iter().map(|(subject, _)| subject.clone()).collect();
-        if let Ok(log) = log {
-            erase_all(&log, next);
-        }
-        state::as_owner_of(TABLE, || {
-            query::execute(Uncached(DONE), &[table.into(), done.into()])
-        });
+    // The database owner could insert any subject into `postponed_erasure`. So in a log that
+    // the current user does not own, erase only account uuids. Other subjects stay queued until
+    // that user is granted the role of the log's owner.
+    let log = Log::look_up(table);
+    if log.is_ok() && !access::owns(table) {
+        next.retain(|(subject, _)| claims::uuid(subject).is_some());
     }
+
+    let done: Vec<_> = next.iter().map(|(subject, _)| subject.clone()).collect();
+    if let Ok(log) = log {
+        erase_all(&log, next);
+    }
+    state::as_owner_of(TABLE, || {
+        query::execute(Uncached(DONE), &[table.into(), done.into()])
+    });
 }
 
 /// Runs postponed erasures. A subject without a list of entries is a person, who is erased from the

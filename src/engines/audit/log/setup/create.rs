@@ -137,8 +137,6 @@ pub fn create(
 
     if dropped.is_some() {
         seal::write_note(&log, NoteEvent::LogContinued);
-    } else if before.is_none() {
-        options::replace_lost_on_hold(&log);
     }
     seal_shape::seal(&log, BTreeMap::new());
     // Write the options `keep` (retention period) and `hold` (legal hold) to a note if
