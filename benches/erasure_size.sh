@@ -29,6 +29,7 @@ CREATE INDEX ON orders (member_id);
 CREATE INDEX ON reviews (member_id);
 SELECT community_core.audit_tables();
 SELECT community_core.declare_people('members');
+SELECT community_core.set_option('public_audit.audit_log', 'erase_after', '0');
 INSERT INTO members SELECT generate_series(-1, :people - 1);
 INSERT INTO orders SELECT n, n % :people, md5(n::text) FROM generate_series(1, :orders) n;
 INSERT INTO reviews SELECT n, (n # 1) % :people, md5(n::text) FROM generate_series(1, :reviews) n;

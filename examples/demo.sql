@@ -95,8 +95,9 @@ SELECT count(*) AS "entries in the log", count(*) FILTER (WHERE entry::text LIKE
        (SELECT count(*) FROM community_core.verify_audit('public_audit.audit_log')) AS "verification failures"
 FROM public_audit.audit_log AS entry;
 EXECUTE traces;
-\echo 'Ada deletes her account. The commit erases her data from the log entries, and the log still passes verification:'
+\echo 'Ada deletes her account. erase_person erases her data from the log without the usual wait of seven days, and the log still passes verification:'
 DELETE FROM accounts WHERE id = 42;
+SELECT community_core.erase_person('accounts', '42') \g /dev/null
 EXECUTE traces;
 
 \echo

@@ -194,6 +194,7 @@ test("a user is exported without the password, and erased without a trace", asyn
     `SELECT * FROM community_core.export_person_of('"User"', $1)`, [id]);
 
   await prisma.user.delete({ where: { id: user.id } });
+  await owner.query(`SELECT community_core.erase_person('"User"', $1)`, [id]);
   const left = await owner.query(
     `SELECT * FROM community_core.verify_erasure('"User"', $1, $2)`,
     [id, [user.email]]);

@@ -116,7 +116,7 @@ def main(variant: str) -> None:
         ines.delete()
     else:
         anonymise(ines)
-        sql("SELECT * FROM community_core.erase_person('auth_user', %s)", person)
+    sql("SELECT * FROM community_core.erase_person('auth_user', %s)", person)
     left = dump("--exclude-schema=public")
     report.expect_none("no marker of hers is only in the log", markers("ines", left) - markers("ines", dump("--schema=public")))
     his_entries = [line for line in logged.splitlines() if markers("tomas", line)]

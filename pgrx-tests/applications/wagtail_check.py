@@ -60,7 +60,7 @@ def check_erased_person(report: Report, client: Client, tables: Tables, editor: 
 def main(variant: str) -> None:
     connection.settings_dict["ATOMIC_REQUESTS"] = variant == "atomic"
     tables = dict(sql("SELECT table_name, excluded FROM community_core.audit_tables() WHERE recorded"))
-    sql("SELECT community_core.declare_people('auth_user')")
+    sql("SELECT community_core.declare_people('auth_user'), community_core.set_option(%s, 'erase_after', '0')", LOG)
     report = Report()
     unrecorded = {name for name in connection.introspection.table_names() if f"public.{name}" not in tables}
     report.expect_none("only sessions and migrations are left out", unrecorded ^ {"django_migrations", "django_session", "wagtailadmin_editingsession"})

@@ -132,6 +132,8 @@ class Life:
         self.is_recorded = True
         if self.declares_people:
             self.run("SELECT community_core.declare_people('@users')")
+            self.run("SELECT community_core.set_option(tgrelid, 'erase_after', '0') FROM pg_trigger, pg_class log"
+                     " WHERE tgname = 'audit_append' AND log.oid = tgrelid AND relname = 'audit_log' AND pg_has_role(relowner, 'USAGE')")
             of_posts = {"comments.post_id": "holds => 'nobody'", "photos.post_id": "holds => 'parent', exported => false"}
             for column, answer in {**dict.fromkeys(PARTIES, "exported => false"), **of_posts}.items():
                 self.run(f"SELECT community_core.declare_personal_data('@{column.split('.')[0]}', %s, {answer})", self.name(column))

@@ -14,6 +14,7 @@ fn a_job_that_deleted_a_person_disconnects_without_a_crash() {
          CREATE TABLE notes (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE CASCADE);
          SELECT community_core.audit_tables();
          SELECT community_core.declare_people('users');
+         SELECT community_core.set_option('public_audit.audit_log', 'erase_after', '0');
          INSERT INTO users VALUES (1, 'Ada');
          INSERT INTO notes VALUES (1, 1)",
     );

@@ -51,3 +51,10 @@ $$;
 
 CREATE FUNCTION test.be(number integer) RETURNS void
 LANGUAGE sql AS $$ SELECT test.be('authenticated', test.id(number)) $$;
+
+-- Makes a DELETE from a table of people erase at its commit, in each log that exists now.
+CREATE FUNCTION test.erase_at_commit() RETURNS void LANGUAGE plpgsql SECURITY DEFINER AS $$
+BEGIN
+    PERFORM community_core.set_option(tgrelid, 'erase_after', '0') FROM pg_trigger WHERE tgname = 'audit_append';
+END
+$$;

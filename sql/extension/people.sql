@@ -8,9 +8,9 @@ excludes columns that look like secrets, and rows on which the person only acted
 `declare_rows` overrides these defaults. One notice gives the number of open questions, and `doctor()` prints one statement
 with the tables that need your decision.
 
-When the deletion of a person commits, the values of their rows are erased from the audit logs. This applies to tables
-that are audited as erasable, and to those that were until you skipped or stopped them. The log option `erase_after`
-delays the erasure. The table's option `deleted_if` makes an UPDATE count as the deletion, and with `is_actor` the person is
+Seven days after the deletion of a person, `maintain()` erases the values of their rows from the audit logs. This applies
+to tables that are audited as erasable, and to those that were until you skipped or stopped them. The log option
+`erase_after` changes that time. The table's option `deleted_if` makes an UPDATE count as the deletion, and with `is_actor` the person is
 erased as the actor too.
 
 Arguments:
@@ -69,7 +69,7 @@ SELECT * FROM community_core.export_person_of('members', '42');
 $$;
 
 COMMENT ON FUNCTION person_deleted() IS
-'Trigger function of declare_people. It has the rows of a deleted person erased from erasable recordings before the commit.';
+'Trigger function of declare_people. It queues the erasure of a deleted or marked person.';
 
 COMMENT ON FUNCTION account_deleted(uuid) IS
 'Internal. Has the rows of an account erased from erasable recordings before the commit, unless the account exists then.';

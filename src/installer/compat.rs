@@ -35,11 +35,9 @@ pub fn is_before_0_5_0() -> bool {
 }
 
 /// Since 0.5.0, a new column of an audited or exported table is reported if it looks like a
-/// password or token. This accepts the existing columns that the name lists of 0.6.0 match. It also
-/// warns of personal data whose default export or erasure changed in 0.5.0.
+/// password or token. This accepts the existing columns that the name lists of 0.6.0 match.
 pub fn migrate_to_0_5_0() {
     secrets::accept_existing(&engines::all());
-    engines::person::compat::warn_of_new_defaults();
 }
 
 /// Checks whether the schema's upgrade can postpone scans of large tables. One from before 0.3.0

@@ -10,21 +10,15 @@ pub fn add_column_for_marks() {
         query::execute_ddl(
             "ALTER TABLE community_state.waiting_erasure ADD is_mark boolean NOT NULL DEFAULT false",
         );
-        query::execute_ddl(include_str!("mark_comment.sql"));
     }
-}
 
-/// Returns true once for a database of release 0.12.0. Its tables are the same as today's, so only
-/// a comment distinguishes it, which this function replaces.
-pub fn finish_upgrade_from_0_12_0() -> bool {
-    let has_old_comment = "
-SELECT col_description(attrelid, attnum) LIKE 'The person was not deleted%' FROM pg_attribute
+    // Release 0.12.0 had the column, but with another comment.
+    let has_comment = "
+SELECT col_description(attrelid, attnum) LIKE 'The person was marked%' FROM pg_attribute
 WHERE attrelid = 'community_state.waiting_erasure'::regclass AND attname = 'is_mark'";
-    let is_old = query::is_true(has_old_comment, &[]);
-    if is_old {
+    if table.is_some() && !query::is_true(has_comment, &[]) {
         query::execute_ddl(include_str!("mark_comment.sql"));
     }
-    is_old
 }
 
 pub fn migrate_registry() {

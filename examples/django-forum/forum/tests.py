@@ -141,6 +141,7 @@ class Committed(TransactionTestCase):
         self.client.post("/topics/1/reply", {"body": "Write to ada@example.org"})
         User.objects.get(pk=1).delete()
         with connection.cursor() as cursor:
+            cursor.execute("SELECT community_core.erase_person('auth_user', '1')")
             cursor.execute("SELECT * FROM community_core.verify_erasure(%s, %s, %s)",
                            ["auth_user", "1", ["ada@example.org"]])
             left = cursor.fetchall()

@@ -94,6 +94,7 @@ class CommittedTest < ActionDispatch::IntegrationTest
   test "a deleted user leaves nothing" do
     edit_as_ada
     id = users(:ada).destroy!.id.to_s
+    sql("SELECT * FROM community_core.erase_person('users', ?)", id)
     assert_empty sql(<<~SQL, id, "ada@example.org")
       SELECT * FROM community_core.verify_erasure('users', ?, ARRAY[?])
     SQL

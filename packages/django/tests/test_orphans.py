@@ -19,6 +19,8 @@ class Orphans(Committed):
                SELECT community_core.declare_people('auth_user');
                DELETE FROM "Page Paragraph"; DELETE FROM tests_page""")
         self.addCleanup(run, "SELECT community_core.undeclare_people('auth_user')")
+        query("default", "SELECT community_core.set_option(%s, 'erase_after', '0')", log_name())
+        self.addCleanup(query, "default", "SELECT community_core.set_option(%s, 'erase_after', NULL)", log_name())
         self.note = Note.objects.filter(pk=Note.objects.create(text="Old", document=1).pk)
         self.plain = Page.objects.create(title="Plain", note=self.note.get(), updated_by=self.ada)
         self.edited = Page.objects.create(title="Edited", note=self.note.get(), updated_by=self.bob)

@@ -7,7 +7,7 @@ CREATE TABLE users (id int PRIMARY KEY);
 INSERT INTO users VALUES (1), (2);
 CREATE TABLE pots (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE CASCADE, name text, price int);
 SELECT create_audit_log('journal', erasable => '{actor_id, old_data, new_data}');
-SELECT audit_changes('pots', 'journal', erasable => true), declare_people('users');
+SELECT audit_changes('pots', 'journal', erasable => true), declare_people('users'), set_option('journal', 'erase_after', '0');
 SELECT clock_timestamp() AS began \gset
 INSERT INTO pots VALUES (11, 1, 'Copper', 50), (12, 2, 'Steel', 20);
 ALTER TABLE pots RENAME TO kettles;

@@ -2,6 +2,7 @@
 SET search_path = public, community_core;
 SELECT audit_changes(oid, erasable => true) FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind = 'r';
 SELECT count(*) FROM declare_people('users');
+SELECT test.erase_at_commit();
 CREATE VIEW test.logged AS
 SELECT string_agg(DISTINCT nullif(image ->> 'body', ''), ' ') AS texts FROM audit_log, unnest(ARRAY[old_data, new_data]) image;
 CREATE VIEW test.questions AS SELECT * FROM status() WHERE check_name = 'personal_data';

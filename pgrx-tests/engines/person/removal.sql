@@ -4,7 +4,7 @@ CREATE TABLE users (id int PRIMARY KEY, name text UNIQUE, deleted_at timestamptz
 CREATE TABLE diaries (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users ON DELETE CASCADE, body text);
 CREATE TABLE comments (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE SET NULL, ip inet, body text, signature text, likes int);
 SELECT audit_tables();
-SELECT declare_people('users');
+SELECT declare_people('users'), test.erase_at_commit();
 SELECT declare_rows('comments', 'user_id', 'shared');
 INSERT INTO users VALUES (1, 'ada'), (2, 'bob'), (9, 'ghost');
 INSERT INTO diaries VALUES (1, 1, 'ada''s diary'), (2, 2, 'bob''s diary');

@@ -31,6 +31,7 @@ SELECT community_core.audit_changes('notes', erasable => true),
        community_core.create_retention_policy('links', 'made', '1 day', 'delete', name => 'old'),
        community_core.create_value_rules('drafts', '{"body": "text 100"}', quota => 'posts');
 SELECT count(*) FROM community_core.declare_people('members');
+SELECT test.erase_at_commit();
 INSERT INTO members SELECT generate_series(1, 100);
 INSERT INTO notes SELECT id, id, 'secret' FROM members;
 INSERT INTO links SELECT id, now() - interval '2 days' FROM members;

@@ -6,6 +6,7 @@ CREATE TABLE posts (id int PRIMARY KEY, body text, updated_by_id int REFERENCES 
 CREATE TABLE notes (id int PRIMARY KEY, body text, updated_by_id int REFERENCES users ON DELETE SET NULL);
 SELECT community_core.audit_tables();
 SELECT community_core.declare_people('users');
+SELECT test.erase_at_commit();
 INSERT INTO users VALUES (7);
 INSERT INTO posts VALUES (1, 'plain', NULL), (2, 'moderated', 7);
 INSERT INTO notes VALUES (1, 'moderated', 7);

@@ -12,6 +12,7 @@ CREATE TABLE lines (id int PRIMARY KEY, purchase_id int, basket int);
 CREATE TABLE shop_payments (id int PRIMARY KEY, order_id int, first_order_id int);
 CREATE TABLE events (id int PRIMARY KEY, host int, guest int, kind text);
 SELECT audit_tables(), declare_people('users');
+SELECT test.erase_at_commit();
 SELECT declare_parent('lines', 'purchase_id', 'shop_orders'), declare_parent('lines', 'basket', 'shop_orders');
 SET client_min_messages = error;
 SELECT declare_personal_data('events', 'host'), declare_personal_data('events', 'guest', condition => $$kind = 'member'$$);

@@ -10,6 +10,7 @@ INSERT INTO users SELECT generate_series(1, 5);
 INSERT INTO profiles SELECT id, id, '0' FROM users;
 INSERT INTO labels VALUES ('a'), ('b'), ('c');
 SELECT audit_tables(tables => '{users, profiles, labels}'), declare_people('users');
+SELECT test.erase_at_commit();
 SET community_core.audit_context = 'job';
 SELECT format('UPDATE profiles SET settings = %L WHERE id = %s', round, id) FROM users, generate_series(1, 2) round \gexec
 RESET community_core.audit_context;

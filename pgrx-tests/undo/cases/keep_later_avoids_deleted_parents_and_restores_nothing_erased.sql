@@ -20,6 +20,7 @@ INSERT INTO styles VALUES (60, 'dark');
 INSERT INTO drafts VALUES (80, test.id(1), 'private');
 SELECT audit_tables();
 SELECT declare_people('staff');
+SELECT test.erase_at_commit();
 SELECT format('SET community_core.audit_context = %L', context), statement FROM (VALUES
     ('edit', $$UPDATE pages SET body = 'bad', updated_by = test.id(2), editor = 'Bob' WHERE id = 70$$),
     ('page', 'DELETE FROM pages WHERE id = 71'), ('themed', 'DELETE FROM pages WHERE id > 71'), ('style', 'DELETE FROM styles'),

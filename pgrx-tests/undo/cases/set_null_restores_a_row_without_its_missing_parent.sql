@@ -6,6 +6,7 @@ CREATE TABLE sections (id int PRIMARY KEY);
 CREATE TABLE pages (id int PRIMARY KEY, title text, updated_by_id bigint REFERENCES staff, section_id int REFERENCES sections);
 CREATE TABLE pictures (id int PRIMARY KEY, page_id int NOT NULL REFERENCES pages);
 SELECT audit_tables(), declare_people('staff');
+SELECT test.erase_at_commit();
 INSERT INTO staff VALUES (1, 'Orla'), (2, 'Finn');
 INSERT INTO sections VALUES (1);
 INSERT INTO pages VALUES (1, 'Hours', 1, NULL), (2, 'Prices', 2, 1), (3, 'Contact', 2, NULL);

@@ -39,6 +39,7 @@ CALL mistake('job', 'INSERT INTO authors VALUES (7)', 'INSERT INTO questions VAL
 CALL later('33', 'INSERT INTO links VALUES (4, 1)');
 CALL later('34', 'UPDATE questions SET place = 9 WHERE id = 11');
 SELECT stop_audit_changes('jobs');
+SELECT test.erase_at_commit();
 SELECT test.equal(lines(revert('questions', '{partial}')), 'authors 7 person; jobs 1 not audited; links [10, 1] reverted; '
     'links [11, 1] stays with parent by 34; questions 10 reverted; questions 11 changed since by 34; tags 1 still referenced by 33');
 

@@ -236,8 +236,6 @@ type UpgradeRow = (String, String, String, String, Option<String>);
 pub fn upgrade(on_error: OnError) -> Vec<UpgradeRow> {
     let mut budget = LockBudget::of_caller();
     let is_before_0_5_0 = compat::is_before_0_5_0();
-    let had_wider_defaults = !state::has_table("former_link");
-    let had_optional_children = !is_before_0_5_0 && !state::has_table("waiting_erasure");
 
     let mut upgrades = Vec::new();
     let mut rows = Vec::new();
@@ -281,13 +279,6 @@ pub fn upgrade(on_error: OnError) -> Vec<UpgradeRow> {
         if is_before_0_5_0 {
             compat::migrate_to_0_5_0();
         }
-        if had_wider_defaults {
-            engines::person::compat::warn_of_narrower_defaults();
-        }
-        if had_optional_children {
-            engines::person::compat::warn_of_lost_children();
-        }
-        engines::person::compat::warn_of_dropped_guesses();
         lost_rules::store_missing_rules(&engines::all());
     });
 

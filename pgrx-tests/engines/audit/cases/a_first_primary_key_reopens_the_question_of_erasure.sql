@@ -7,6 +7,7 @@ CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE visits (user_id int NOT NULL REFERENCES users ON DELETE CASCADE, body text);
 SELECT audit_tables('{users,visits}');
 SELECT declare_people('users');
+SELECT test.erase_at_commit();
 TABLE warning \gexec
 SELECT test.equal(count(*), 0, 'warnings before the key is added') FROM warning;
 

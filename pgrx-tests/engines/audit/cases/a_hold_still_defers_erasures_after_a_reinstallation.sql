@@ -13,6 +13,7 @@ SELECT test.offered(hint, 1) AS repair FROM status() WHERE check_name = 'rule_lo
 :repair;
 SELECT audit_changes('people', 'public_audit.audit_log', erasable => true);
 SELECT declare_people('people');
+SELECT test.erase_at_commit();
 DELETE FROM people;
 SELECT test.equal(count(*), 2, 'the held values remain') FROM public_audit.audit_log l WHERE l::text ~ 'Ada';
 

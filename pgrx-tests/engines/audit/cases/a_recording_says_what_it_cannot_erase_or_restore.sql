@@ -26,6 +26,7 @@ SELECT test.equal(min(tables), 'public.accounts warn, public.visits warn') FROM 
 SELECT hint FROM status() WHERE check_name = 'audit_erasable' \gexec
 SELECT test.equal(min(tables), NULL) FROM named WHERE check_name IN ('audit_erasable', 'audit_coverage');
 INSERT INTO accounts VALUES (1);
+SELECT test.erase_at_commit();
 DELETE FROM accounts;
 SELECT test.equal((count(*), count(changes))::text, '(2,0)') FROM audit_feed('accounts');
 

@@ -7,6 +7,7 @@ CREATE TABLE posts (id int PRIMARY KEY, author_id bigint NOT NULL REFERENCES use
 INSERT INTO users VALUES (1), (2), (3);
 INSERT INTO posts SELECT id, id, 'first of ' || id FROM users;
 SELECT audit_changes('posts', erasable => true), set_option('posts', 'record', 'changes'), count(*) FROM declare_people('users');
+SELECT test.erase_at_commit();
 UPDATE posts SET body = 'second of ' || id;
 CREATE VIEW kept AS SELECT string_agg(DISTINCT record_id, ' ') AS rows FROM audit_log l WHERE l::text ~ '(first|second) of';
 SELECT test.equal(count(*), 0, 'no entry names the author') FROM audit_log WHERE new_data ? 'author_id';

@@ -6,6 +6,7 @@
 CREATE TABLE patients (id int PRIMARY KEY, email text);
 SELECT audit_tables();
 SELECT declare_people('patients');
+SELECT test.erase_at_commit();
 ALTER TABLE public_audit.audit_log SET (autovacuum_enabled = off), ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
 ALTER TABLE public_audit.audit_log_seal SET (autovacuum_enabled = off);
 INSERT INTO patients SELECT n, format('patient%s@example.org', n) FROM generate_series(1, 30) AS n;

@@ -23,6 +23,7 @@ FROM test.rules, unnest(ARRAY['ALTER TABLE talks RENAME %s TO former_%1$s', 'ALT
 -- In one transaction, a declaration passes to the new column, and the erasure takes the entries of both.
 CREATE TABLE events (id int PRIMARY KEY, host_id int, body text);
 SELECT audit_tables();
+SELECT test.erase_at_commit();
 SELECT declare_personal_data('events', 'host_id');
 INSERT INTO users VALUES (1), (2);
 INSERT INTO events VALUES (1, 1, 'Ann'), (2, 2, 'Bob'), (4, 1, 'Ann');

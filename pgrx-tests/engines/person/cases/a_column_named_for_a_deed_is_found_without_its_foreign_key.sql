@@ -8,6 +8,7 @@ CREATE TABLE notes (id int PRIMARY KEY, created_by_id text, body text);
 CREATE TABLE posts (id int PRIMARY KEY, "authorId" text);
 SELECT count(*) FROM audit_tables();
 SELECT count(*) FROM declare_people('"User"');
+SELECT test.erase_at_commit();
 CREATE VIEW asked AS
 SELECT array_agg(found[1] ORDER BY found[1]) FROM status(), regexp_matches(detail, '(\w+) looks like a person''s id', 'g') found;
 SELECT test.equal((TABLE asked), '{authorId,created_by_id,performedBy}');

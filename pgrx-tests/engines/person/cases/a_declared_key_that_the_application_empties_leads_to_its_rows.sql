@@ -6,6 +6,7 @@ SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE comments (id int PRIMARY KEY, user_id int REFERENCES users DEFERRABLE INITIALLY DEFERRED, email text);
 SELECT audit_changes('comments', erasable => true), set_option('comments', 'record', 'changes'), declare_people('users');
+SELECT test.erase_at_commit();
 SELECT test.equal(count(*), 1, 'hints to declare the column')
 FROM status() WHERE check_name = 'personal_data' AND hint ~ 'declare_rows.*comments.*user_id';
 SELECT declare_personal_data('comments', 'user_id');

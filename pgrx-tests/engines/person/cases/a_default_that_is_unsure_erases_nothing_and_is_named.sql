@@ -11,6 +11,7 @@ CREATE TABLE devices (id int PRIMARY KEY, login_id int, body text);
 CREATE TABLE prices (id int PRIMARY KEY, body text);
 SELECT audit_changes(t, erasable => true) FROM unnest('{users,invoices,tickets,comments,versions,logins,devices,prices}'::regclass[]) t;
 SELECT count(*) FROM declare_people('users');
+SELECT test.erase_at_commit();
 CREATE VIEW gaps AS SELECT * FROM status() WHERE check_name = 'personal_data';
 CREATE VIEW logged AS SELECT string_agg(DISTINCT image ->> 'body', ' ') AS texts FROM audit_log, unnest(ARRAY[old_data, new_data]) image;
 SELECT test.equal(count(*), 1), test.equal(min(value), 5),

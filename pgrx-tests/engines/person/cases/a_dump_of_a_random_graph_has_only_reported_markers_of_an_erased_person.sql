@@ -19,6 +19,7 @@ FROM test.keys WHERE action = upper(action) \gexec
 SELECT audit_changes(name::regclass, erasable => true) FROM test.tables;
 SELECT set_option(name::regclass, 'record', 'changes') FROM test.tables WHERE random() < 0.5;
 SELECT declare_people(name::regclass) FROM test.tables WHERE number = 0;
+SELECT test.erase_at_commit();
 SELECT declare_parent(name::regclass, column_name, parent::regclass) FROM test.keys WHERE action = 'declared';
 SELECT format($$INSERT INTO %s SELECT n, n, NULL, 'mark-' || n || '-%1$s' FROM generate_series(1, 3) n$$, name) FROM test.tables \gexec
 SELECT format('UPDATE %s SET side = id', name) FROM test.tables \gexec

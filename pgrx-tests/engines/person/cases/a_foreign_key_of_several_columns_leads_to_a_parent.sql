@@ -12,6 +12,7 @@ CREATE TABLE wishes (id int PRIMARY KEY, item_id int REFERENCES items ON DELETE 
 SELECT test.equal(string_agg(table_name || '.' || column_name, ', '), 'public.items.order_id, public.wishes.item_id')
 FROM declare_people('members') WHERE NOT exported;
 SELECT audit_changes(name, erasable => true) FROM unnest('{orders,items,wishes}'::regclass[]) AS name;
+SELECT test.erase_at_commit();
 
 -- Each column of the key has the same value in an order of the other person.
 INSERT INTO members VALUES (1), (2);

@@ -9,6 +9,7 @@ CREATE TABLE notes (id int PRIMARY KEY, content_type_id int REFERENCES django_co
 CREATE TABLE actions (id int PRIMARY KEY, target_content_type_id int, target_object_id int, actor_content_type_id int, actor_object_id text);
 SELECT audit_tables('{auth_user,teams,notes,actions}');
 SELECT declare_people('auth_user');
+SELECT test.erase_at_commit();
 INSERT INTO auth_user VALUES (1), (2);
 INSERT INTO teams VALUES (1, 2);
 CREATE VIEW test.asked AS SELECT * FROM status() WHERE check_name = 'personal_data' AND detail ~ 'ignores|no row meets';

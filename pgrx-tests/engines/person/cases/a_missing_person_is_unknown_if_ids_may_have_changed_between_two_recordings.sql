@@ -23,6 +23,7 @@ CREATE TABLE users (id uuid PRIMARY KEY, body text);
 INSERT INTO users VALUES (test.id(1), 'Ann');
 SELECT audit_tables('{users}');
 SELECT declare_people('users');
+SELECT test.erase_at_commit();
 SELECT test.equal(test.leftovers(), 'flags 2/2, users 2/1', 'ids of the former type still count');
 
 INSERT INTO users VALUES (test.id(3), 'Cy');

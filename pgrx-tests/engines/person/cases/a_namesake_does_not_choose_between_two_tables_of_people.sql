@@ -10,6 +10,7 @@ CREATE TABLE notes (id int PRIMARY KEY, author_id int, body text);
 CREATE TABLE drafts (id int PRIMARY KEY, user_id int, body text);
 CREATE TABLE memos (id int PRIMARY KEY, author_id int, author_type text, body text);
 SELECT audit_tables(), declare_people('users'), declare_people('admin_users');
+SELECT test.erase_at_commit();
 INSERT INTO users VALUES (1);
 INSERT INTO admin_users VALUES (1);
 INSERT INTO diaries VALUES (1, 1, 'diary');
@@ -21,7 +22,8 @@ RETURN (SELECT string_agg(data ->> 'body', ' ' ORDER BY data ->> 'body') FROM ex
 SELECT test.holds(hint ~ $$'public.diaries', 'author_id', 'public.users'$$ AND hint ~ $$'public.diaries', 'author_id', 'public.admin_users'$$, hint) FROM test.asked;
 
 -- A type column confirms the namesake, and user_id means users.
-SELECT declare_rows('diaries', 'author_id', 'own'), declare_rows('memos', 'author_id', 'own');
+SELECT test.fails($$SELECT declare_rows('diaries', 'author_id', 'own')$$, '22023', 'several tables of people');
+SELECT declare_rows('memos', 'author_id', 'own');
 SELECT declare_rows('drafts', 'user_id', 'own'), declare_personal_data('notes', 'author_id', exported => false);
 SELECT test.equal(test.exported('admin_users'), 'memo'), test.equal(test.exported('users'), 'draft');
 SELECT test.holds(detail ~ 'notes.author_id has no foreign key, and fits several', detail) FROM test.asked;

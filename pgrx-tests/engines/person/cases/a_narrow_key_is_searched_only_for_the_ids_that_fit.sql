@@ -6,6 +6,7 @@ CREATE TABLE users (id bigint PRIMARY KEY);
 CREATE TABLE notes (id int PRIMARY KEY, user_id smallint NOT NULL REFERENCES users ON DELETE CASCADE);
 CREATE TABLE orders (id int PRIMARY KEY, user_id reference NOT NULL REFERENCES users ON DELETE CASCADE);
 SELECT audit_tables(), declare_people('users');
+SELECT test.erase_at_commit();
 INSERT INTO users VALUES (7), (70000), (7000000000);
 INSERT INTO notes VALUES (1, 7);
 INSERT INTO orders VALUES (1, 7), (2, 70000);

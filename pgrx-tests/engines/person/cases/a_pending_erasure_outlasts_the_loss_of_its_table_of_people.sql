@@ -5,6 +5,7 @@
 CREATE TABLE users (id int PRIMARY KEY, body text);
 SELECT audit_tables();
 SELECT declare_people('users');
+SELECT test.erase_at_commit();
 INSERT INTO users VALUES (1, 'Ann'), (2, 'Bob'), (3, 'Cy');
 \set hold 'SELECT set_option(''public_audit.audit_log'', ''hold'', ''a lawsuit'')'
 \set lift 'SELECT set_option(''public_audit.audit_log'', ''hold'', NULL)'

@@ -8,6 +8,7 @@ CREATE TABLE pages (id int PRIMARY KEY, owner_type text, owner_id int);
 CREATE TABLE files (id int PRIMARY KEY, record_type text, record_id int, api_token text);
 SELECT audit_tables();
 SELECT declare_people('users'), declare_people('admins');
+SELECT test.erase_at_commit();
 INSERT INTO users VALUES (1);
 INSERT INTO admins VALUES (1);
 INSERT INTO pages VALUES (1, 'User', 1), (2, 'Admin', 1), (3, 'Team', 1);

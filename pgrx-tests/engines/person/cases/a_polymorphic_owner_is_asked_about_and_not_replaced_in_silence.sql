@@ -10,6 +10,7 @@ SELECT declare_people('users');
 SELECT test.holds(bool_or(hint ~ 'where owner_type = ..User')) FROM status() WHERE check_name = 'personal_data';
 CREATE TABLE staff (id int PRIMARY KEY);
 SELECT declare_people('staff');
+SELECT test.erase_at_commit();
 SELECT declare_personal_data('files', 'owner_id', condition => $$owner_type = 'User'$$);
 \set said `psql -qXAt -c "SELECT community_core.declare_personal_data('files', 'owner_id', condition => 'owner_type = ''Staff''')" 2>&1`
 SELECT test.holds(:'said' ~ 'WARNING.*User.*no longer counts', :'said');

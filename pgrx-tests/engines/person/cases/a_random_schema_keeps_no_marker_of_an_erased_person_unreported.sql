@@ -19,7 +19,7 @@ BEGIN
                        THEN format('REFERENCES round_%s.t%s ON DELETE %s', round, parent, link) END);
         PERFORM audit_changes(name::regclass, erasable => true);
         IF number = 0 THEN
-            PERFORM declare_people(name::regclass);
+            PERFORM declare_people(name::regclass), test.erase_at_commit();
         ELSIF link = 'declared' THEN
             PERFORM declare_parent(name::regclass, 'up', format('round_%s.t%s', round, parent)::regclass);
         ELSIF link IN ('NO ACTION', 'RESTRICT') AND parent > 0 THEN

@@ -6,6 +6,7 @@ CREATE TABLE employees (id int PRIMARY KEY, address_id int REFERENCES addresses)
 SELECT audit_tables('{addresses,customers,employees}');
 SELECT declare_people('customers');
 SELECT declare_people('employees');
+SELECT test.erase_at_commit();
 SELECT declare_personal_data('customers', 'address_id', holds => 'owned');
 SELECT declare_personal_data('employees', 'address_id', holds => 'owned');
 CREATE VIEW logged AS SELECT string_agg(new_data ->> 'street', ' ') AS streets FROM public_audit.audit_log;

@@ -12,6 +12,7 @@ CREATE TABLE albums (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users O
 CREATE TABLE photos (id int PRIMARY KEY, album_id int NOT NULL REFERENCES albums ON DELETE CASCADE, body text);
 CREATE TABLE drafts (id int PRIMARY KEY, user_id int, body text);
 SELECT audit_tables(), declare_people('users');
+SELECT test.erase_at_commit();
 SELECT declare_rows('photos', 'album_id', 'own'), declare_rows('drafts', 'user_id', 'shared');
 INSERT INTO users VALUES (1, 'ada');
 INSERT INTO albums VALUES (1, 1);

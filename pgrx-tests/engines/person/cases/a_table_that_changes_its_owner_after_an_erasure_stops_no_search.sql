@@ -10,6 +10,7 @@ CREATE TABLE users (id int PRIMARY KEY, name text);
 CREATE TABLE bookings (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE SET NULL);
 CREATE TABLE drafts (id int PRIMARY KEY, user_id int, body text);
 SELECT audit_tables(), declare_people('users');
+SELECT test.erase_at_commit();
 SELECT declare_rows('bookings', 'user_id', 'own'), declare_rows('drafts', 'user_id', 'shared');
 INSERT INTO users VALUES (1, 'ada');
 INSERT INTO bookings VALUES (1, 1);

@@ -15,6 +15,7 @@ DROP TABLE notes;
 :notes;
 INSERT INTO notes VALUES (1, 2, 'Bob1'), (2, 1, 'Ann2'), (3, 1, 'Ann3'), (4, 2, 'Bob4');
 SELECT audit_tables();
+SELECT test.erase_at_commit();
 UPDATE notes SET body = body || '!' WHERE id < 4;
 SELECT test.equal(test.leftovers(), '');
 

@@ -4,6 +4,7 @@
 CREATE TABLE shop_users (id int PRIMARY KEY);
 CREATE TABLE activity (id serial PRIMARY KEY, actor_type varchar(30), actor_id int);
 SELECT audit_tables(), declare_people('shop_users');
+SELECT test.erase_at_commit();
 INSERT INTO shop_users VALUES (1), (2);
 SELECT declare_rows('activity', 'actor_id', 'own');
 CREATE VIEW exported AS SELECT count(*) FROM export_person_of('shop_users', '1') WHERE table_name = 'public.activity';

@@ -10,6 +10,7 @@ CREATE TABLE rooms (slug text PRIMARY KEY, user_id int NOT NULL REFERENCES users
 CREATE TABLE lines (id serial PRIMARY KEY, slug text NOT NULL REFERENCES rooms ON DELETE CASCADE, body text);
 SELECT audit_tables(skip => '{rooms}');
 SELECT declare_people('users');
+SELECT test.erase_at_commit();
 
 -- The person takes a name in each parent, and gets a deleted and a live row in each child.
 CREATE PROCEDURE take(person int, name text) LANGUAGE plpgsql AS $$

@@ -19,6 +19,7 @@ INSERT INTO not_recorded VALUES (10), (20);
 INSERT INTO stopped VALUES (1, 1), (2, 3);
 INSERT INTO dropped VALUES (1);
 SELECT stop_audit_changes('stopped');
+SELECT test.erase_at_commit();
 DROP TABLE dropped;
 DELETE FROM posts;
 DELETE FROM users WHERE id = 1;

@@ -6,6 +6,7 @@ CREATE TABLE comments (id int PRIMARY KEY, user_email text REFERENCES users (ema
                        reviewer_email text REFERENCES users (email), body text);
 SELECT audit_tables();
 SELECT declare_people('users');
+SELECT test.erase_at_commit();
 SELECT declare_rows('comments', 'user_email', 'shared');
 \ir ../removal_functions.sql
 INSERT INTO users VALUES (1, 'ada@old.example'), (2, 'bob@example.org'), (3, 'cy@example.org');

@@ -7,6 +7,7 @@ CREATE TABLE pages (id int PRIMARY KEY, author_id int NOT NULL REFERENCES users,
 CREATE TABLE sections (id int PRIMARY KEY, page_id int NOT NULL REFERENCES pages ON DELETE CASCADE, body text);
 SELECT audit_changes(name, erasable => true) FROM unnest('{pages,sections}'::regclass[]) name;
 SELECT count(*) FROM declare_people('users');
+SELECT test.erase_at_commit();
 INSERT INTO users VALUES (1), (2);
 INSERT INTO pages VALUES (1, 1, 2, 2, 'deleted'), (2, 1, NULL, 2, 'live');
 INSERT INTO sections VALUES (1, 2, 'section');

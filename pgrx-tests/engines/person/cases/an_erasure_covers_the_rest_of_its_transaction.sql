@@ -8,6 +8,7 @@ CREATE TABLE letters (id int PRIMARY KEY, body text) PARTITION BY RANGE (id);
 CREATE TABLE all_letters PARTITION OF letters DEFAULT;
 SELECT audit_tables();
 SELECT declare_people('"Users"');
+SELECT test.erase_at_commit();
 INSERT INTO "Users" VALUES (1, 'Ann'), (2, 'Bob'), (3, 'Cy'), (4, 'Dora'), (5, 'Eli');
 INSERT INTO orders VALUES (1, 1, 'Quay'), (2, 2, 'Lane'), (3, 3, 'Road');
 INSERT INTO letters VALUES (1, 'Medlar'), (2, 'Quince'), (3, 'Sloe'), (4, 'Rowan');

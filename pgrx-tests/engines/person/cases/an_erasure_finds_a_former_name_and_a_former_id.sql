@@ -6,6 +6,7 @@ CREATE TABLE diaries (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users 
 CREATE TABLE notes (id int PRIMARY KEY, user_name text NOT NULL REFERENCES users (name) ON UPDATE CASCADE ON DELETE CASCADE, body text);
 SELECT audit_tables();
 SELECT declare_people('users');
+SELECT test.erase_at_commit();
 SELECT set_option('users', 'is_actor', 'on');
 \ir ../removal_functions.sql
 SELECT test.act_as(1);

@@ -7,6 +7,7 @@ INSERT INTO users VALUES (1), (2);
 CREATE TABLE pages (slug text PRIMARY KEY, user_id int REFERENCES users ON DELETE CASCADE, body text);
 SELECT audit_tables();
 SELECT declare_people('users');
+SELECT test.erase_at_commit();
 INSERT INTO pages VALUES ('a', 1, 'ADA1'), ('b', 2, 'BOB1');
 UPDATE pages SET slug = slug || '2';
 UPDATE pages SET body = 'ADA2' WHERE user_id = 1;

@@ -6,6 +6,7 @@ CREATE TABLE users (id bigint PRIMARY KEY);
 CREATE TABLE posts (id int PRIMARY KEY, user_id bigint);
 CREATE TABLE files (id int PRIMARY KEY, post_id int, body text);
 SELECT audit_changes('files', erasable => true), count(*) FROM declare_people('users');
+SELECT test.erase_at_commit();
 SELECT declare_personal_data('posts', 'user_id'), declare_parent('files', 'post_id', 'posts');
 INSERT INTO users VALUES (1), (2), (3);
 INSERT INTO posts VALUES (1, 1), (2, 2), (3, 3);

@@ -5,6 +5,7 @@ SET search_path = public, community_core;
 CREATE TABLE users (id bigint PRIMARY KEY);
 CREATE TABLE notes (id int PRIMARY KEY, user_id bigint NOT NULL REFERENCES users ON DELETE CASCADE, body text);
 SELECT audit_changes('notes', erasable => true), count(*) FROM declare_people('users');
+SELECT test.erase_at_commit();
 INSERT INTO users VALUES (1), (2);
 INSERT INTO notes VALUES (1, 1, 'first'), (2, 2, 'second');
 DELETE FROM users WHERE id = 1;

@@ -19,6 +19,7 @@ ALTER TABLE alerts RENAME TO notices;
 SELECT declare_people('users');
 SELECT declare_personal_data('visits', 'guest_id');
 SELECT declare_people('users');
+SELECT test.erase_at_commit();
 SELECT test.equal(count(*), 2, 'one link for each table that was audited') FROM community_state.former_link;
 DELETE FROM users WHERE id = 1;
 SELECT test.equal(test.bodies(), 'Bob1 Bob2'), test.equal(test.leftovers(), '');

@@ -10,6 +10,7 @@ CREATE TABLE posts_2 PARTITION OF posts FOR VALUES IN (2);
 CREATE TABLE posts_3 PARTITION OF posts FOR VALUES IN (3);
 SELECT audit_changes('posts', erasable => true);
 SELECT count(*) FROM declare_people('users');
+SELECT test.erase_at_commit();
 INSERT INTO users VALUES (1), (2);
 INSERT INTO posts VALUES (1, 1, 1, 'dropped'), (2, 2, 1, 'moved'), (3, 1, 2, 'other');
 UPDATE posts SET year = 3 WHERE id = 2;

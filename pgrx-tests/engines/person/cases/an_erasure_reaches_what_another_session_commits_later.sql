@@ -7,6 +7,7 @@ CREATE TABLE users (id bigint PRIMARY KEY);
 CREATE TABLE posts (id int PRIMARY KEY, user_id bigint, body text);
 CREATE TABLE files (id int PRIMARY KEY, post_id int, body text);
 SELECT audit_changes('posts', erasable => true), audit_changes('files', erasable => true), count(*) FROM declare_people('users');
+SELECT test.erase_at_commit();
 SELECT declare_personal_data('posts', 'user_id'), declare_parent('files', 'post_id', 'posts');
 CREATE VIEW logged AS SELECT string_agg(DISTINCT image ->> 'body', ' ') AS texts FROM audit_log, unnest(ARRAY[old_data, new_data]) image;
 CREATE PROCEDURE next_day() LANGUAGE sql AS $$ UPDATE community_state.erasure SET searched_at = searched_at - interval '25 hours' $$;

@@ -65,7 +65,7 @@ BEGIN
     INSERT INTO users VALUES (1), (2), (3);
     PERFORM audit_changes(t::regclass, erasable => true), set_option(t::regclass, 'record', ('{rows,changes}'::text[])[1 + round % 2])
     FROM unnest('{posts,files}'::text[]) t;
-    PERFORM declare_people('users'::text::regclass);
+    PERFORM declare_people('users'::text::regclass), test.erase_at_commit();
     FOR step IN 1..60 LOOP
         CALL test.play(round, format(statements[ceil(random() * 10)], ceil(random() * 3), ceil(random() * (2 + (step <= 40)::int)), ceil(random() * 6)));
         IF step = 20 THEN

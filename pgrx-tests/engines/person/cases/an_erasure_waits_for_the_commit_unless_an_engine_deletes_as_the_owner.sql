@@ -8,6 +8,7 @@ CREATE TABLE member (id int PRIMARY KEY, left_at timestamptz);
 CREATE TABLE diary (id int PRIMARY KEY, member_id int REFERENCES member ON DELETE CASCADE, words text);
 SELECT count(*) FROM declare_people('member');
 SELECT audit_changes('diary', erasable => true);
+SELECT test.erase_at_commit();
 SELECT create_retention_policy('member', 'left_at', '1 day', 'delete');
 RESET ROLE;
 CREATE VIEW kept AS SELECT string_agg(DISTINCT coalesce(new_data, old_data) ->> 'words', ' ') AS words FROM audit_log;

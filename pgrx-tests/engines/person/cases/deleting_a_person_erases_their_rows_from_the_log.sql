@@ -10,6 +10,7 @@ CREATE TABLE reviews (id int PRIMARY KEY, author bigint REFERENCES members ON DE
 CREATE TABLE clubs (id int PRIMARY KEY, member_id bigint, body text);
 SELECT community_core.audit_changes(t, erasable => true) FROM unnest('{members, orders, stops, reviews, clubs}'::regclass[]) t;
 SELECT count(*) FROM community_core.declare_people('members');
+SELECT test.erase_at_commit();
 INSERT INTO members VALUES (1, 'ada'), (2, 'bob'), (3, 'cy');
 INSERT INTO orders VALUES (2, 1, 'ada-order'), (1, 2, 'bob-order'), (3, 1, 'ada-earlier'), (4, 1, 'bob-gift');
 INSERT INTO parcels VALUES (1, 2), (2, 1);

@@ -2,7 +2,7 @@
 -- Users are deleted under erase_after, with and without erase_person, a second log and a legal hold.
 \ir ../delay.sql
 SELECT test.fails(format($$SELECT set_option('audit_log', 'erase_after', %L)$$, value), '22023', '28 days')
-FROM unnest('{29 days,1 month,0,0 days,-1 day,7,soon}'::text[]) AS value;
+FROM unnest('{29 days,1 month,-1 day,7,soon}'::text[]) AS value;
 SELECT test.join(id::int, name) FROM unnest('{ada,bob,cy,dora,eve,finn}'::text[]) WITH ORDINALITY AS people (name, id);
 
 DELETE FROM users WHERE id IN (1, 2);
@@ -28,7 +28,7 @@ CREATE TABLE other.notes (id int PRIMARY KEY, user_id int REFERENCES users ON DE
 SELECT audit_tables(schema => 'other');
 SELECT set_option('other_audit.audit_log', 'erase_after', '28 days');
 DELETE FROM users WHERE id = 5;
-SELECT set_option('other_audit.audit_log', 'erase_after', NULL), set_option('audit_log', 'erase_after', NULL), test.let_days_pass(7);
+SELECT set_option('other_audit.audit_log', 'erase_after', NULL), set_option('audit_log', 'erase_after', '0'), test.let_days_pass(7);
 DELETE FROM users WHERE id = 6;
 SELECT test.equal(texts, 'ada eve') FROM test.logged;
 CALL maintain();

@@ -5,6 +5,7 @@ CREATE TABLE users (id int PRIMARY KEY, name text, deleted_at timestamptz);
 CREATE TABLE bookings (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE SET NULL, phone text);
 CREATE TABLE addresses (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users, street text);
 SELECT audit_tables(), declare_people('users');
+SELECT test.erase_at_commit();
 SELECT declare_rows('bookings', 'user_id', 'own'), set_option('users', 'deleted_if', 'deleted_at IS NOT NULL');
 \ir ../removal_functions.sql
 INSERT INTO users SELECT n, 'guest ' || n FROM generate_series(1, 6) AS n;

@@ -6,6 +6,7 @@ CREATE TABLE users (id bigint PRIMARY KEY);
 CREATE TABLE posts (id int PRIMARY KEY, user_id bigint, body text);
 CREATE TABLE files (id int PRIMARY KEY, post_id int, body text);
 SELECT audit_changes('files', erasable => true), count(*) FROM declare_people('users');
+SELECT test.erase_at_commit();
 SELECT declare_personal_data('posts', 'user_id'), declare_parent('files', 'post_id', 'posts');
 CREATE VIEW logged AS SELECT string_agg(DISTINCT image ->> 'body', ' ') AS texts FROM audit_log, unnest(ARRAY[old_data, new_data]) image;
 INSERT INTO users VALUES (1), (2), (3);

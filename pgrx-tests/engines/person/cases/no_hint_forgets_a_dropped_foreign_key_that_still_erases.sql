@@ -5,6 +5,7 @@ CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE approvals (
     id int PRIMARY KEY, approved_by int NOT NULL REFERENCES users, updated_by int REFERENCES users, body text);
 SELECT audit_changes('approvals', erasable => true), count(*) FROM declare_people('users');
+SELECT test.erase_at_commit();
 INSERT INTO users VALUES (1), (2);
 INSERT INTO approvals VALUES (1, 1, 2, 'hers'), (2, 2, 1, 'his');
 DELETE FROM approvals;

@@ -60,5 +60,6 @@ CALL move_key('posts', 'authors', 'user_id');
 INSERT INTO posts VALUES (2, 1, 'newer');
 SELECT test.equal(test.leftovers(), '');
 SELECT undeclare_people('users');
+SELECT test.erase_at_commit();
 DELETE FROM authors;
 SELECT test.equal(test.bodies(), 'Ann older'), test.equal(test.leftovers(), 'posts 0/2');

@@ -17,6 +17,7 @@ $$;
 CALL add_rows(20);
 SELECT audit_tables();
 SELECT declare_people('users');
+SELECT test.erase_at_commit();
 
 CREATE VIEW test.entry AS
 SELECT id, table_name, split_part(image ->> 'body', ' ', 1)::int AS row_id, split_part(image ->> 'body', ' ', 2)::int AS person,

@@ -9,6 +9,7 @@ CREATE TABLE pages (
     slug text PRIMARY KEY, user_id int NOT NULL REFERENCES users ON DELETE CASCADE, edits int DEFAULT 0, trashed_at timestamptz,
     serial int DEFAULT nextval('serials'), body text);
 SELECT audit_tables(), declare_people('users');
+SELECT test.erase_at_commit();
 SELECT set_option('users', 'deleted_if', 'deleted_at IS NOT NULL'), create_retention_policy('pages', 'trashed_at', '30 days', 'delete');
 SELECT set_option('pages', 'erase_log', 'on');
 \ir ../../../support/race.sql

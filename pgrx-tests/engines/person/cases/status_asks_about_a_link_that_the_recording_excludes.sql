@@ -20,6 +20,7 @@ SELECT substring(hint FROM 'no secret: ([^;]*)') FROM question \gexec
 SELECT test.equal(count(*), 1, 'questions about carts.token') FROM question WHERE detail ~ '"token", which the recording of public.carts excludes';
 SELECT substring(hint FROM 'no secret: ([^;]*)') FROM question \gexec
 SELECT audit_tables();
+SELECT test.erase_at_commit();
 SELECT test.equal(count(*), 0, 'warnings and errors in status()') FROM status() WHERE level <> 'ok' AND check_name <> 'maintenance';
 
 INSERT INTO users VALUES (1), (2);

@@ -11,6 +11,7 @@ CREATE TABLE visits (id int PRIMARY KEY, room_id int REFERENCES rooms, user_id i
 CREATE TABLE complaints (id int PRIMARY KEY, room_id int REFERENCES rooms, user_id int NOT NULL REFERENCES users, body text);
 SELECT audit_tables();
 SELECT declare_people('users');
+SELECT test.erase_at_commit();
 SELECT hint FROM test.asked \gexec
 SELECT test.equal(test.listed(), 'talks:speakers.talk_id');
 SELECT test.equal(note, 'users may share it') FROM test.lines WHERE t = 'public.talks';

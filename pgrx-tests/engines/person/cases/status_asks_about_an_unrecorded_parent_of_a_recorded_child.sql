@@ -20,6 +20,7 @@ SELECT test.answer('erasable');
 SELECT test.equal(detail, '') FROM test.asked;
 ROLLBACK;
 SELECT test.answer('audit_tables');
+SELECT test.erase_at_commit();
 SELECT test.equal(detail, '') FROM test.asked;
 
 INSERT INTO users VALUES (1), (2);

@@ -9,6 +9,7 @@ CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE notes (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE CASCADE, body text);
 SELECT audit_tables();
 SELECT declare_people('users');
+SELECT test.erase_at_commit();
 GRANT USAGE ON SCHEMA public_audit TO :"other";
 GRANT INSERT ON public_audit.audit_log TO :"other";
 CREATE VIEW warning AS SELECT * FROM status() WHERE check_name = 'erasure_owner';

@@ -36,6 +36,7 @@ SELECT test.equal(test.logged('Ann Porto Reactivated'), 'Reactivated');
 
 CREATE TABLE gifts (order_ptr_id int PRIMARY KEY REFERENCES orders ON DELETE CASCADE, greeting text);
 SELECT audit_tables();
+SELECT test.erase_at_commit();
 INSERT INTO gifts VALUES (1, 'Cheers');
 SELECT test.equal(detail, 'public.gifts.order_ptr_id extends a person''s row, but is not exported') FROM test.problems;
 SELECT test.reply('gifts', 'own');

@@ -17,7 +17,7 @@ CREATE TABLE clicks (id int PRIMARY KEY, user_id int);
 INSERT INTO test.kinds VALUES ('clicks', 'user_id');
 CREATE TABLE lists (id int PRIMARY KEY, account uuid REFERENCES auth.users, user_id int REFERENCES users);
 SELECT audit_tables();
-SELECT declare_people('users');
+SELECT declare_people('users'), test.erase_at_commit();
 SELECT format('INSERT INTO %s VALUES (1, 1), (2, 1); DELETE FROM %1$s WHERE id = 2', name) FROM test.kinds \gexec
 
 BEGIN;

@@ -11,6 +11,7 @@ CREATE TABLE saved_stamps (id int PRIMARY KEY, user_id int);
 CREATE TABLE prices (stamp_id int PRIMARY KEY, body text);
 SELECT audit_changes(name, erasable => true) FROM unnest('{letters,excerpts,prices}'::regclass[]) name;
 SELECT count(*) FROM declare_people('users');
+SELECT test.erase_at_commit();
 INSERT INTO users VALUES (1), (2);
 INSERT INTO letters VALUES (1, 1, NULL, 'ada'), (2, 2, 1, 'bob');
 INSERT INTO excerpts VALUES (1, 'ada');

@@ -27,6 +27,7 @@ INSERT INTO reused VALUES (1, 1);
 INSERT INTO unlinked VALUES (1, 1), (2, 2);
 INSERT INTO permanent VALUES (1, 1);
 SELECT audit_changes('permanent', erasable => true);
+SELECT test.erase_at_commit();
 TRUNCATE addresses, orders, lines, labels, flags, reused, unlinked, permanent;
 INSERT INTO reused VALUES (1, 2);
 UPDATE users SET id = 20 WHERE id = 2;

@@ -6,6 +6,7 @@ CREATE TABLE tasks (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users ON
 INSERT INTO tasks VALUES (1, 1, 'older than the recording');
 SELECT audit_tables();
 SELECT declare_people('users');
+SELECT test.erase_at_commit();
 INSERT INTO tasks VALUES (2, 2, 'handed on');
 UPDATE tasks SET user_id = 1, body = 'new';
 DROP TABLE tasks;

@@ -6,6 +6,7 @@ CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE logins (user_id int REFERENCES users ON DELETE CASCADE, place text);
 SELECT count(*) FROM audit_tables('{users,logins}');
 SELECT count(*) FROM declare_people('users');
+SELECT test.erase_at_commit();
 INSERT INTO users VALUES (1), (2);
 INSERT INTO logins VALUES (1, 'Oslo'), (2, 'Rome');
 DELETE FROM users WHERE id = 1;

@@ -36,14 +36,11 @@ pub const ON_HOLD: OptionDefinition = OptionDefinition {
 
 const ERASE_AFTER: OptionDefinition = OptionDefinition {
     name: "erase_after",
-    accepts: "a positive interval with its unit, at most 28 days, such as 7 days",
+    accepts: "0, or an interval with its unit, at most 28 days, such as 3 days",
     default: None,
-    description: "Delays the erasure of people who are deleted from a table of declare_people, so that the deletion can be reverted.",
+    description: "The time for which the deletion of a person from a table of declare_people can be reverted, before maintain() erases their entries. It is seven days if none of their logs has the option. With 0, a DELETE erases at its commit.",
     applies: is_log,
-    parse: |text| {
-        parse_interval(text)
-            .filter(|delay| microseconds(delay).is_some_and(|all| all <= LONGEST_DELAY))
-    },
+    parse: parse_delay,
     changed: |table, _| {
         if erasure_delay(table).is_some() && !state::has_table(waiting::TABLE) {
             error::raise(error::person::delay_before_update());
@@ -53,6 +50,14 @@ const ERASE_AFTER: OptionDefinition = OptionDefinition {
 
 /// 28 days in microseconds, which leaves time to erase a person within the month of the GDPR.
 const LONGEST_DELAY: i64 = 28 * 86_400 * 1_000_000;
+
+fn parse_delay(text: &str) -> Option<String> {
+    match attempt(|| microseconds(text)).ok()?? {
+        0 => Some("0".to_owned()),
+        1..=LONGEST_DELAY => parse_interval(text),
+        _ => None,
+    }
+}
 
 /// Returns the log's option `erase_after` in microseconds.
 pub fn erasure_delay(log: Oid) -> Option<i64> {

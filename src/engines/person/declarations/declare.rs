@@ -5,7 +5,6 @@ use super::migrations;
 use crate::attachment::table::Table;
 use crate::attachment::{module_script, secrets};
 use crate::engines::audit::log_copies::stopped;
-use crate::engines::person::compat::warn_of_lost_people;
 use crate::engines::person::map::foreign_keys::ForeignKeys;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::{defaults, former, search};
@@ -20,10 +19,7 @@ use pgrx::pg_sys::Oid;
 pub fn declare(table: Oid, mut entry: Entry) {
     let link = map::link_of(table, &entry);
 
-    // An application's old migration must still run in a new database. It then leaves the same open
-    // question as an update does, so that one later migration can answer both.
-    let relied_on_namesake = !module_script::is_running() && warn_of_lost_people(&link);
-    if (entry.exported || link.is_owned()) && !relied_on_namesake {
+    if entry.exported || link.is_owned() {
         refuse_ambiguous_id(&link);
         export::require_exportable(&link);
     }

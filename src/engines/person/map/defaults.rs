@@ -98,26 +98,13 @@ pub fn assign_people(links: &mut [Link], all: &[Declared], keys: &ForeignKeys) {
                 .get_or_insert(foreign_keys::describe_on_delete(action));
         }
         if link.people.is_empty() && link.action.is_none() {
-            link.people = infer_people(link, all, &holders, confirms_namesake);
+            link.people = infer_people(link, all, &holders);
         }
     }
 }
 
-/// Whether a nullable key with NO ACTION or RESTRICT, such as `forums.last_post_id`, makes a child.
-#[derive(Clone, Copy, PartialEq)]
-pub enum OptionalKeys {
-    Ignored,
-    /// The rule of the releases before 0.11.0, which the upgrade compares with.
-    Followed,
-}
-
 /// Appends the default links of all tables of people to `links`, which contains the declared ones.
-pub fn add(
-    links: &mut Vec<Link>,
-    all: &[Declared],
-    keys: &ForeignKeys,
-    optional_keys: OptionalKeys,
-) {
+pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
     assign_people(links, all, keys);
 
     let (holders, accounts) = id_columns(all, keys);
@@ -164,7 +151,6 @@ pub fn add(
             keys,
             keys_to_people: &keys_to_people,
             ignored_tables: &ignored_tables,
-            optional_keys,
         };
         defaults.add_direct_links(holders);
         while defaults.add_children() {}
@@ -182,13 +168,6 @@ pub fn candidates<'a>(link: &Link, all: &'a [Declared]) -> Vec<&'a Declared> {
         people.table.owner == link.table.owner && (own == Some(Id::Text) || own == people.id)
     };
     all.iter().filter(fits).collect()
-}
-
-/// Returns the tables of people that release 0.12.0 chose for a column without a foreign key.
-pub fn people_before_0_13_0(link: &Link) -> Vec<Oid> {
-    let all = declared();
-    let (holders, _) = id_columns(&all, &ForeignKeys::read());
-    infer_people(link, &all, &holders, |_, _| true)
 }
 
 fn literals_of_condition(link: &Link) -> impl Iterator<Item = &str> {
@@ -213,12 +192,7 @@ fn confirms_namesake(link: &Link, table: &str) -> bool {
 /// tables with uuids are returned. But id 7 may exist in both `users` and `admins`, so at most one
 /// other table is chosen: by the column's name (`admin_id`), by its declared condition
 /// (`owner_type = 'Admin'`), or by a foreign key of the same name elsewhere, if `is_confirmed`.
-fn infer_people(
-    link: &Link,
-    all: &[Declared],
-    holders: &[HashSet<ColumnRef>],
-    is_confirmed: fn(&Link, &str) -> bool,
-) -> Vec<Oid> {
+fn infer_people(link: &Link, all: &[Declared], holders: &[HashSet<ColumnRef>]) -> Vec<Oid> {
     let mut fitting = candidates(link, all);
     if fitting
         .iter()
@@ -237,7 +211,7 @@ fn infer_people(
                 .filter(|(one, _)| one.table.oid == people.table.oid);
             own.flat_map(|(_, columns)| columns)
                 .any(|column| column.name == link.column.name)
-                && is_confirmed(link, &people.table.name.relation)
+                && confirms_namesake(link, &people.table.name.relation)
         };
         let tests: [&dyn Fn(&Declared) -> bool; 3] = [
             &|people| refers_to(&link.column.name, &people.table.name.relation),
@@ -270,7 +244,6 @@ struct Defaults<'a> {
     /// The tables whose primary key is declared with `holds => 'nobody'`. They get no default
     /// links.
     ignored_tables: &'a [Oid],
-    optional_keys: OptionalKeys,
 }
 
 impl Defaults<'_> {
@@ -371,7 +344,7 @@ impl Defaults<'_> {
                 && !self.has_owning_key(key.child.table)
                 && self.keys.represents_key(key)
                 && !self.links.iter().any(is_named)
-                && (self.optional_keys == OptionalKeys::Followed || !key.is_optional())
+                && !key.is_optional()
             {
                 has_grown |= self.add(&key.child, Holds::Parent, LinkCase::Child);
             }

@@ -16,7 +16,6 @@ pub mod link;
 pub mod personal_columns;
 pub mod search;
 
-use self::defaults::OptionalKeys;
 use self::foreign_keys::{ColumnRef, ForeignKeys};
 use self::link::Link;
 use super::spec::{Entry, Holds, People, Role};
@@ -52,7 +51,7 @@ pub fn as_modules_owner<T>(work: impl FnOnce() -> T) -> T {
 
 /// Returns all current links, both declared and derived, ordered by table and column name.
 pub fn links() -> Vec<Link> {
-    read_links(None, OptionalKeys::Ignored)
+    read_links(None)
 }
 
 backend_state! {
@@ -90,14 +89,10 @@ pub fn person_test() -> impl Fn(&Table, &str) -> bool {
 
 /// Returns the links that the map would have if `column` were not declared.
 pub fn links_without(column: &ColumnRef) -> Vec<Link> {
-    read_links(Some(column), OptionalKeys::Ignored)
+    read_links(Some(column))
 }
 
-pub fn links_before_0_11_0() -> Vec<Link> {
-    read_links(None, OptionalKeys::Followed)
-}
-
-fn read_links(undeclared: Option<&ColumnRef>, optional_keys: OptionalKeys) -> Vec<Link> {
+fn read_links(undeclared: Option<&ColumnRef>) -> Vec<Link> {
     let read = || {
         query::rows(include_str!("map.sql"), &[], |row| {
             let mut entry: Entry =
@@ -129,7 +124,7 @@ fn read_links(undeclared: Option<&ColumnRef>, optional_keys: OptionalKeys) -> Ve
 
         let people = defaults::declared();
         if !people.is_empty() {
-            defaults::add(&mut links, &people, &keys, optional_keys);
+            defaults::add(&mut links, &people, &keys);
         }
         link::mark_other_parties(&mut links);
         for link in links.iter_mut().filter(|link| link.entry.is_shared()) {

@@ -1,11 +1,10 @@
 //! Erases a deleted person's values from the audit logs.
 //!
 //! The DELETE trigger queues the person, and reads the keys of their parent rows while these still
-//! exist, such as the ids of the orders that `items` reference. The erasure runs just before the
-//! commit, when every cascade has written its log entries. It finds rows in the log, so it also
-//! covers those that were deleted earlier, as by an ORM that deletes the children first. If a
-//! log has the option `erase_after`, the commit only stores the person for `maintain()`. So it
-//! does for a person who was *marked* by an UPDATE that made the option `deleted_if` true.
+//! exist, such as the ids of the orders that `items` reference. The commit stores the person with a
+//! deadline for `maintain()`, as it does a person who was *marked* by an UPDATE that made the option
+//! `deleted_if` true. With `erase_after = 0`, and for an account, the erasure runs just before the
+//! commit instead, when every cascade has written its log entries.
 //!
 //! A *link* is a column of the personal data map that references a person, directly
 //! (`orders.user_id`) or through parent rows (`items.order_id`).
@@ -250,7 +249,7 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
 
     let table = source.key.table;
     if !marked.is_empty() {
-        marks::start_waiting(table, marked, job.delay());
+        marks::start_waiting(table, marked, job.delay_of_mark());
     }
     keep_deadlines_of_marks(table, &mut deleted);
     if deleted.is_empty() {
@@ -332,13 +331,13 @@ fn keep_deadlines_of_marks(people: Oid, deleted: &mut Vec<Deleted>) {
     waiting::add_with_last_deadline(people, ids);
 }
 
-/// Returns the time in microseconds by which the option `erase_after` delays the erasure. That of
-/// an account in `auth.users` is never delayed, because its other triggers erase at once.
+/// Returns the time in microseconds for which the erasure waits, or `None` if it runs now. That of
+/// an account in `auth.users` never waits, because its other triggers erase at once.
 fn delay_of(source: &DeletedFrom, job: &Job) -> Option<i64> {
-    let delay = job.delay()?;
+    let delay = job.delay_of_deletion();
     let is_account = map::accounts().is_some_and(|table| table.oid == source.key.table);
     let can_wait = source.people.is_some() && crate::state::has_table(waiting::TABLE);
-    (can_wait && !is_account).then_some(delay)
+    (delay > 0 && can_wait && !is_account).then_some(delay)
 }
 
 /// Returns the deleted people for whom `erase_person` was called, and whose erasure therefore does

@@ -27,9 +27,6 @@ use pgrx::{PgLogLevel, PgTrigger};
 use std::collections::HashSet;
 use std::rc::Rc;
 
-/// The wait in microseconds if no log has the option `erase_after`: seven days.
-const DEFAULT_DELAY: i64 = 7 * 86_400 * 1_000_000;
-
 backend_state! {
     static WATCHED: &'static TriggerCache<WatchedTable> = TriggerCache::leak();
 }
@@ -103,7 +100,7 @@ fn key_and_condition(table: Oid) -> Option<(String, String)> {
 }
 
 /// Starts the wait of those among `ids` who are still marked at the commit.
-pub fn start_waiting(people: Oid, ids: Vec<String>, erase_after: Option<i64>) {
+pub fn start_waiting(people: Oid, ids: Vec<String>, delay: i64) {
     if !waiting::stores_marks() {
         return;
     }
@@ -119,7 +116,7 @@ pub fn start_waiting(people: Oid, ids: Vec<String>, erase_after: Option<i64>) {
     // earlier mark is still waiting. Cancel it, so that the person gets the full wait from now.
     waiting::cancel_last(&[people], ids.clone(), WaitCause::Mark);
     pending::write_without_keys(people, ids.clone(), PendingKind::WaitingMarked);
-    waiting::add_marks(people, ids, erase_after.unwrap_or(DEFAULT_DELAY));
+    waiting::add_marks(people, ids, delay);
 }
 
 /// Cancels the waiting erasures of people who are no longer marked, and the later searches for
