@@ -52,13 +52,12 @@ foreach ([Customer::class, Order::class] as $entity) {
 }
 $pdo = $connection->getNativeConnection();
 $userId = 7;
+// The audit guide shows these lines.
+$pdo->prepare("SELECT set_config('request.jwt.claims', ?, false)")
+    ->execute([json_encode(['sub' => $userId])]);
 
 foreach (['Ada', 'Grace', 'Edith'] as $name) {
     $connection->beginTransaction();
-    // The audit guide shows these lines.
-    $pdo->prepare("SELECT set_config('request.jwt.claims', ?, true)")
-        ->execute([json_encode(['sub' => $userId])]);
-
     $customer = new Customer($name);
     $order = new Order($customer, $name);
     $manager->persist($customer);
@@ -81,4 +80,9 @@ foreach ([[101, 102], [102, 101]] as $people) {
     expect($reported, $connection->fetchOne('SELECT max(id) FROM choices'), 'the id of a choice');
 }
 expect($connection->fetchOne('SELECT count(*) FROM matches'), 1, 'matches');
+
+$pdo->exec("UPDATE orders SET label = 'renamed'");
+$renaming = $pdo->prepare("SELECT DISTINCT actor FROM community_core.audit_feed('orders', operation => 'UPDATE') WHERE changes ?? ?");
+$renaming->execute(['label']);
+expect($renaming->fetchAll(PDO::FETCH_COLUMN), ['7'], 'the actor of a write without a transaction');
 echo "test-php: Doctrine and PDO get the ids of their own rows\n";
