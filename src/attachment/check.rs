@@ -7,7 +7,6 @@
 
 use super::bypass;
 use super::cause::{self, Cause};
-use super::compat;
 use super::feature::{Engine, FeatureSpec};
 use super::names::{NameHistory, NameResolver};
 use super::problem::{Problem, ProblemCollector, ProblemLevel};
@@ -183,7 +182,7 @@ fn collect_trigger_problems(check: &mut ProblemCollector, part: &Attachment) {
                 .chain(&triggers)
                 .any(|own| own.name == one.name)
     });
-    if !compat::expects_later_triggers() {
+    if !expects_later_triggers() {
         wanted
             .retain(|one| !one.is_optional || part.triggers.iter().any(|own| own.name == one.name));
     }
@@ -219,4 +218,10 @@ fn collect_trigger_problems(check: &mut ProblemCollector, part: &Attachment) {
             check.expect_enabled(&partition, name, is_enabled);
         }
     }
+}
+
+/// Checks whether the database is recent enough that a missing `<function>_start` trigger is a
+/// problem. The releases without that trigger also lack `community_state.catch_up`.
+fn expects_later_triggers() -> bool {
+    crate::state::has_table("catch_up")
 }

@@ -18,7 +18,6 @@ pub mod argument;
 pub mod bypass;
 pub mod cause;
 pub mod check;
-pub mod compat;
 pub mod content_types;
 pub mod daily;
 pub mod feature;

@@ -23,7 +23,8 @@
 //! 6. **Record.** [`registry`] stores the definition, and the objects that the schema had before.
 //!
 //! [`upgrading`] adds the release's migration [`steps`] before phase 3, and preserves the owner's
-//! own changes. [`removal`] drops what the registry lists as the module's. [`restore`] revokes
+//! own changes, and [`releases`] has the one-time steps that are written in Rust.
+//! [`removal`] drops what the registry lists as the module's. [`restore`] revokes
 //! default privileges while a dump is restored, and [`handover`] transfers the modules to a new
 //! owner.
 //!
@@ -51,13 +52,13 @@ pub mod adopted;
 mod adoption;
 mod apply;
 mod compare;
-mod compat;
 mod definition;
 mod handover;
 mod placeholders;
 mod plan;
 mod recognition;
 mod registry;
+mod releases;
 mod removal;
 mod restore;
 mod steps;
@@ -78,8 +79,8 @@ use compare::{describe, difference};
 use pgrx::prelude::*;
 use removal::remove;
 use steps::{catch_up, migration, scope};
+use upgrading::upgrade;
 use upgrading::upgrade::OnError;
-use upgrading::{missing_consents, upgrade};
 
 #[pg_extern]
 fn install_module(
@@ -94,7 +95,7 @@ fn install_module(
     let is_due = as_state_owner(|| migration::is_due(schema));
     migration::require_updated_extension();
     if is_due {
-        as_state_owner(|| missing_consents::check(schema));
+        as_state_owner(|| releases::v0_12_0::check_consents(schema));
         migration::migrate_engines();
     }
 
@@ -301,7 +302,7 @@ fn upgrade_modules() {
     let is_last =
         !crate::pg::context::is_extension_script() || migration::outdated_extension().is_none();
     with_ordinary_objects(|| {
-        compat::pass_on_extension_grants();
+        releases::v0_3_0::pass_on_extension_grants();
         if is_last {
             upgrade::upgrade(OnError::Abort);
         }

@@ -4,9 +4,9 @@
 //! A schema counts as a module's if it has the module's *marker function*, such as the forum's
 //! `keep_goal_metrics`.
 
-use super::compat::REMOVED_NAMES;
 use super::definition::{IDENTITY, IDENTITY_SCHEMA, MODULES, Module};
 use super::placeholders::{SchemaNames, fill_types};
+use super::releases::REMOVED_NAMES;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::trees::parser::{StatementKind, split};
 use std::cell::OnceCell;

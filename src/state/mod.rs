@@ -12,7 +12,6 @@
 //!
 //! `as_state_owner` switches to the role that owns the schema by these rules, or is about to.
 
-pub mod compat;
 pub mod module_run;
 pub mod module_tables;
 pub mod restore;
@@ -45,14 +44,11 @@ pub fn as_owner_of<T>(table: &str, work: impl FnOnce() -> T) -> Option<T> {
     Some(as_owner(lookup::owner(table)?, work))
 }
 
-/// Creates the missing tables, and upgrades those of earlier releases. Must run within
-/// `as_state_owner`.
+/// Creates the missing tables. Must run within `as_state_owner`.
 pub fn create() {
     take_over();
     if !has_table("module") {
         query::execute_ddl(include_str!("registry.sql"));
-    } else {
-        compat::migrate_registry();
     }
     for table in tables::ALL {
         if let Some(definition) = table.definition
@@ -61,7 +57,6 @@ pub fn create() {
             query::execute_ddl(definition);
         }
     }
-    compat::add_column_for_marks();
     create_progress();
 }
 

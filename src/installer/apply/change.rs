@@ -22,10 +22,10 @@ use crate::installer::compare::difference::Difference;
 use crate::installer::compare::facts::DefaultFact;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::statements;
-use crate::installer::compat;
 use crate::installer::definition::Module;
 use crate::installer::placeholders::in_schema;
 use crate::installer::registry::{self, ObjectOrigin, objects, record_objects, run};
+use crate::installer::releases::v0_9_0;
 use crate::installer::steps::migration;
 use crate::installer::steps::rollup_triggers;
 use crate::installer::steps::scope::ChangeScope;
@@ -158,7 +158,7 @@ impl ModuleChange {
 
         let is_new = registry::installed(schema).is_none();
         migration::queue_catch_up(schema);
-        compat::expire_invitations_to_other_roles(module.name, schema);
+        v0_9_0::expire_invitations_to_other_roles(module.name, schema);
         registry::record(module, schema, parts, &self.adoption.new_tables);
         record_objects(schema, ObjectOrigin::Before, &self.adoption.before);
         adopt::keep_access(schema, &self.adoption.new_tables);

@@ -17,6 +17,7 @@ use crate::installer::compare::kind::ObjectKind;
 use crate::installer::definition::{self, IDENTITY, IDENTITY_SCHEMA, Module};
 use crate::installer::placeholders::SchemaNames;
 use crate::installer::registry::{self, ObjectOrigin, objects, record_objects, run};
+use crate::installer::releases;
 use crate::installer::steps::migration;
 use crate::installer::steps::scope::ChangeScope;
 use crate::installer::topics::script::Script;
@@ -68,7 +69,7 @@ pub fn wanted_parts(module: &Module, installed: Option<usize>, wanted: Option<us
 /// Checks that `schema` may get the module, and creates `community_state` and `auth` if they are
 /// missing. Returns the number of installed parts, or `None` if the module is not installed.
 pub fn prepare(module: &Module, schema: &str) -> Option<usize> {
-    state::create();
+    releases::update_state();
     adopt::require_own_schema(schema);
 
     let installed = registry::installed(schema);
@@ -282,7 +283,7 @@ pub fn schema_exists(schema: &str) -> bool {
 pub fn install_chosen(words: &[String]) {
     let chosen = definition::chosen(words);
     if !registry::is_restoring() {
-        as_state_owner(state::create);
+        as_state_owner(releases::update_state);
         for (module, part) in chosen {
             install(module, module.name, part);
         }

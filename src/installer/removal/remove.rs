@@ -39,7 +39,7 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
         if installed.is_removed && !drop_data {
             return;
         }
-        crate::state::create();
+        crate::installer::releases::update_state();
 
         let module = installed.module;
         let others: Vec<_> = registry::schemas()

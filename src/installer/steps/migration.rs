@@ -253,6 +253,12 @@ fn steps(folder: &str, version: &str) -> Vec<String> {
     releases.iter().flat_map(files).collect()
 }
 
+/// Checks whether the schema has a module that was last installed or upgraded before `release`.
+pub fn is_older_than(schema: &str, release: &str) -> bool {
+    registry::installed(schema)
+        .is_some_and(|installed| version_numbers(&installed.version) < version_numbers(release))
+}
+
 pub fn version_numbers(version: &str) -> Vec<u32> {
     version
         .split('.')

@@ -8,18 +8,19 @@
 use super::last_indexes::LastIndexes;
 use super::lock_budget::LockBudget;
 use super::locks::{Locks, blocks_requests};
-use super::{missing_consents, old_sessions};
-use crate::attachment::compat::{add_later_triggers, later_trigger_locks};
+use super::old_sessions;
 use crate::attachment::{lost_rules, secrets};
 use crate::installer::adoption::adopt::AdoptionState;
 use crate::installer::apply::change::{Goal, ModuleChange};
 use crate::installer::apply::install::{expected_definition, prepare};
 use crate::installer::compare::describe::{SchemaDescription, Touched, describe};
 use crate::installer::definition::{Module, VERSION};
+use crate::installer::registry;
+use crate::installer::releases::v0_4_0::{add_later_triggers, later_trigger_locks};
+use crate::installer::releases::{self, v0_3_0, v0_5_0, v0_12_0};
 use crate::installer::steps::migration;
 use crate::installer::steps::own_changes::{OwnChanges, VersionChange};
 use crate::installer::steps::scope::ChangeScope;
-use crate::installer::{compat, registry};
 use crate::pg::owner_rights::as_state_owner;
 use crate::pg::transaction::subtransaction::{attempt, message, rethrow_if_locked};
 use crate::state::module_run::{ModuleRun, RunKind, RunOutcome};
@@ -46,7 +47,7 @@ impl Upgrade {
     /// Plans the upgrade without keeping a lock that blocks the application's reads or writes.
     pub fn plan(schema: &str) -> Upgrade {
         registry::lock(schema);
-        missing_consents::check(schema);
+        v0_12_0::check_consents(schema);
 
         let module = registry::require(schema).module;
         let parts = prepare(module, schema).unwrap_or_default();
@@ -64,7 +65,7 @@ impl Upgrade {
             found.clone(),
             version_change,
         ));
-        if compat::can_avoid_scans(schema) {
+        if v0_3_0::can_avoid_scans(schema) {
             scope.postpone_scans(schema, &ours, &found);
         }
 
@@ -235,11 +236,11 @@ type UpgradeRow = (String, String, String, String, Option<String>);
 /// Upgrades the features and every installed module.
 pub fn upgrade(on_error: OnError) -> Vec<UpgradeRow> {
     let mut budget = LockBudget::of_caller();
-    let is_before_0_5_0 = compat::is_before_0_5_0();
+    let is_before_0_5_0 = v0_5_0::is_due();
 
     let mut upgrades = Vec::new();
     let mut rows = Vec::new();
-    as_state_owner(state::create);
+    as_state_owner(releases::update_state);
     as_state_owner(|| {
         state::update_access();
         state::settings::remember();
@@ -277,7 +278,7 @@ pub fn upgrade(on_error: OnError) -> Vec<UpgradeRow> {
             add_later_triggers(&engines::all());
         }
         if is_before_0_5_0 {
-            compat::migrate_to_0_5_0();
+            v0_5_0::accept_existing_secrets();
         }
         lost_rules::store_missing_rules(&engines::all());
     });

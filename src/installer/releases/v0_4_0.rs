@@ -2,9 +2,9 @@
 //! such as a rollup's `maintain_counter_start`. The upgrade does this without reading the table's
 //! rows.
 
-use super::feature::Engine;
-use super::store::{self, Attachment};
-use super::trigger::{self, TriggerDefinition};
+use crate::attachment::feature::Engine;
+use crate::attachment::store::{self, Attachment};
+use crate::attachment::trigger::{self, TriggerDefinition};
 use crate::pg::catalog::{self, lookup};
 use crate::pg::query::{self, Snapshot};
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
@@ -15,12 +15,6 @@ const COPY_FIRING_MODE: &str = "
 SELECT format('ALTER TABLE ONLY %s %s TRIGGER %I', table_id::regclass,
               CASE state WHEN 'disabled' THEN 'DISABLE' ELSE 'ENABLE ' || state END, $2)
 FROM @triggers@ t WHERE oid = $1 AND state <> 'enabled'";
-
-/// Checks whether the database is recent enough that a missing `<function>_start` trigger is a
-/// problem. The releases without that trigger also lack `community_state.catch_up`.
-pub fn expects_later_triggers() -> bool {
-    catalog::find_named(c"community_state", c"catch_up").is_some()
-}
 
 /// Returns the locks that [`add_later_triggers`] needs.
 pub fn later_trigger_locks(engines: &[&'static Engine]) -> Vec<(Oid, LOCKMODE)> {

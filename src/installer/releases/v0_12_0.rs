@@ -1,10 +1,10 @@
-//! Protects the meetings of linkup's users who lack a consent. Since 0.12.0, a user without one of
-//! the three required consents is treated like a suspended one, so `maintain()` cancels the user's
-//! upcoming LinkUps for good. An adopted table `users` may never have stored the consents.
+//! Release 0.12.0 added marked people, and enforces the consents of linkup's users. A user without
+//! one of the three required consents is treated like a suspended one, so `maintain()` cancels the
+//! user's upcoming LinkUps for good. An adopted table `users` may never have stored the consents.
 
 use crate::error;
-use crate::installer::compat::is_older_than;
 use crate::installer::registry;
+use crate::installer::steps::migration::is_older_than;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::query::{self, Uncached};
 use pgrx::PgLogLevel;
@@ -16,7 +16,7 @@ const LISTED: usize = 100;
 /// Refuses to upgrade linkup from a release before 0.12.0 while a user without a consent has an
 /// upcoming LinkUp, place or invite. Otherwise it warns of the active users without one. It reads
 /// the whole table `users`, so call it before the upgrade acquires its locks.
-pub fn check(schema: &str) {
+pub fn check_consents(schema: &str) {
     if !is_older_than(schema, "0.12.0")
         || registry::installed(schema).is_none_or(|found| found.module.name != "linkup")
         || TABLES
@@ -41,5 +41,14 @@ pub fn check(schema: &str) {
     }
     if active > 0 {
         error::module::users_without_consent(active, &schema).report(PgLogLevel::WARNING);
+    }
+}
+
+pub fn add_column_for_marks() {
+    let table = catalog::find("community_state", "waiting_erasure");
+    if table.is_some_and(|table| catalog::columns::named(table, "is_mark").is_none()) {
+        query::execute_ddl(
+            "ALTER TABLE community_state.waiting_erasure ADD is_mark boolean NOT NULL DEFAULT false",
+        );
     }
 }
