@@ -63,7 +63,7 @@ VACUUM ANALYZE bounds, paths, plain;
 SQL
 for table in plain bounds paths; do
     for _ in $(seq 0 "$rounds"); do
-        printf '%s\n' 'BEGIN;' '\timing on' "SELECT community_core.undo_changes('$table', context => '$table');" '\timing off' 'ROLLBACK;'
+        printf '%s\n' 'BEGIN;' '\timing on' "SELECT community_core.revert_changes('$table', context => '$table');" '\timing off' 'ROLLBACK;'
     done | sql | awk '/^Time/ && seen++ { print $2 }' >"$cluster/tree.$table"
 done
 
@@ -87,7 +87,7 @@ time_bulk() {
     awk '/^Time/ { print $2 }' "$cluster/output" >>"$cluster/bulk.$1"
 }
 for _ in $(seq "$rounds"); do
-    time_bulk undo "$rows" "undo_changes('whole', context => 'whole')"
+    time_bulk undo "$rows" "revert_changes('whole', context => 'whole')"
     time_bulk revert $((rows / 2)) "revert_changes('half', context => 'half', confirm => '{partial}') WHERE later_entry IS NOT NULL"
 done
 

@@ -185,7 +185,7 @@ SET community_core.audit_context = 'request 6';
 UPDATE choir.singers SET fee = 0, name = 'Renamed' WHERE id = 3;
 RESET community_core.audit_context;
 UPDATE choir.singers SET fee = 9 WHERE id = 3;
-SELECT community_core.undo_changes('choir.singers', entry, keep_later => '{choir.singers.fee}')
+SELECT community_core.revert_changes('choir.singers', entry, confirm => '{partial}')
 FROM community_core.audit_history('choir.singers', '3') WHERE context = 'request 6';
 
 -- A dropped foreign key that erasures no longer follow.

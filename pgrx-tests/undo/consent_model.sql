@@ -15,7 +15,7 @@ BEGIN
         UPDATE members SET pay = pay + 1, agreed = id <> ALL (changed);
         UPDATE members SET agreed = true WHERE pick(2) = 0;
         wanted := ARRAY(SELECT id FROM members WHERE id <> ALL (changed) AND user_id <> actor ORDER BY 1);
-        EXECUTE undo('{members.*}', ARRAY[format('check of %s consents', cardinality(wanted))]);
+        PERFORM refusal(undo(ARRAY['partial', '1 consent', format('%s consents', cardinality(wanted))]));
         PERFORM test.equal(ARRAY(SELECT id FROM members WHERE agreed AND active ORDER BY 1), wanted, 'round ' || round);
     END LOOP;
 END $$;

@@ -1,4 +1,4 @@
--- Functions for the tests of what undo_changes offers. They undo the latest request of `mistake`.
+-- Functions for the tests of what a revert asks the caller to confirm. They revert the latest request of `mistake`.
 SET search_path = public, community_core;
 CREATE SEQUENCE requests;
 GRANT ALL ON requests TO PUBLIC;
@@ -18,24 +18,24 @@ BEGIN
     COMMIT;
 END $$;
 
-CREATE FUNCTION undo(keep_later text[] DEFAULT '{}', skip text[] DEFAULT '{}') RETURNS text LANGUAGE sql
-RETURN format($$SELECT * FROM community_core.undo_changes('public_audit.audit_log', NULL, %L, %L, %L)$$, currval('requests'), keep_later, skip);
+CREATE FUNCTION undo(confirm text[] DEFAULT '{}') RETURNS text LANGUAGE sql
+RETURN format($$SELECT * FROM community_core.revert_changes('public_audit.audit_log', NULL, %L, false, %L)$$, currval('requests'), confirm);
 
--- Returns the fields of a statement's error, or NULLs if it succeeds. `offer` is the last line of the DETAIL.
-CREATE FUNCTION refusal(statement text, OUT state text, OUT detail text, OUT offer text, OUT hint text, OUT violated text)
+-- Returns the fields of a statement's error, or NULLs if it succeeds. `offer` has the items to confirm.
+CREATE FUNCTION refusal(statement text, OUT state text, OUT detail text, OUT offer text[], OUT hint text, OUT violated text)
 LANGUAGE plpgsql AS $$
 BEGIN
     EXECUTE statement;
 EXCEPTION WHEN object_not_in_prerequisite_state OR integrity_constraint_violation THEN
     GET STACKED DIAGNOSTICS state = RETURNED_SQLSTATE, detail = PG_EXCEPTION_DETAIL, hint = PG_EXCEPTION_HINT, violated = CONSTRAINT_NAME;
-    offer := replace(split_part(detail, E'\n', -1), ' for undo_changes:', '');
+    offer := replace(substring(hint FROM $p$confirm => '(\{.*\})'$p$), $q$''$q$, $q$'$q$);
 END $$;
 
--- Runs an undo, and returns the rows that have no operation.
+-- Runs a revert, and returns the rows of which something stays.
 CREATE FUNCTION staying(statement text, OUT rows text[]) LANGUAGE plpgsql AS $$
 BEGIN
     EXECUTE format($q$SELECT ARRAY(SELECT DISTINCT concat_ws(' ', substr(table_name, 8), key) COLLATE "C" FROM (%s) r
-                                   WHERE operation IS NULL ORDER BY 1)$q$, statement) INTO rows;
+                                   WHERE confirm_with = 'partial' ORDER BY 1)$q$, statement) INTO rows;
 END $$;
 
 CREATE FUNCTION pick(count int) RETURNS int LANGUAGE sql RETURN floor(random() * count);

@@ -25,7 +25,13 @@ a missing parent only under ON DELETE SET NULL. If a row is not removed or not r
 A column without a foreign key counts as one if the personal data map declares it, or its name or type column suggests a table, the log shows that the reference
 was written or its parent deleted since the request began, and the log's option `ignore_references` does not list it.
 One warning lists the undeclared columns that make something stay.
-A partial revert raises a warning. Privileges, rollups, bookkeeping columns and the other warnings are as in `undo_transaction`.
+A partial revert raises a warning. If the result could differ from the former state in a way that the log cannot repair, the
+call needs the confirmation `inexact <table>`, and the refusal's DETAIL says why.
+
+It writes with the caller's privileges and under row-level security. Its writes are audited, so a revert can be reverted. Their
+context begins with `undo of`, unless the session has set one. Rollups and generated columns are recomputed, and identity keys
+get their former values. Bookkeeping columns, such as `updated_at` and `lock_version`, never cause a conflict, and each UPDATE
+increases `lock_version`. The rows of a deleted and erased person stay deleted, as do the rows that reference them.
 
 Arguments:
 - target: The table that the request was about. If none of a transaction's changes to it can be reverted, the whole
@@ -40,26 +46,33 @@ Arguments:
   the error with which the commit would fail.
 - confirm: Must contain each value of the result's column `confirm_with`. An item that is not needed is ignored.
   An item such as `set null pages.updated_by_id` treats that key as ON DELETE SET NULL, also in a dry run.
+  An item such as `skip jobs` ignores the entries of that table, which may have been dropped.
 
 Returns: For each changed row and transaction, a line for each reason why something stays, and a line for what is written. What
 stays comes first. `action` is `restore`, `remove` or `update`, and `columns` lists the columns that the line is about.
 `outcome` is `reverted`, `partly reverted`, `already reverted`, `changed since`, `deleted since`, `value taken`,
-`still referenced`, `parent missing`, `check violated`, `erased`, `erasure waiting`, `consent`, `person`, `not audited`, `stays with parent` or
-`stays with transaction`. Later releases may add values. `later_entry`, `later_actor` and `later_context` describe the last
+`still referenced`, `parent missing`, `check violated`, `erased`, `erasure waiting`, `consent`, `person`, `not audited`, `stays with parent`,
+`stays with transaction`, or `inexact` for a row that is not written and needs a confirmation. Later releases may add values. `later_entry`, `later_actor` and `later_context` describe the last
 entry that is responsible, as far as the caller may select it from the log. `confirm_with` is `partial` if the line's change
-stays, a count such as `11 consents` or `1 consent` if it restores a consent, or `tree public.pages` if that tree breaks.
+stays, a count such as `11 consents` or `1 consent` if it restores a consent, `tree public.pages` if that tree breaks, or
+`inexact public.posts`.
 
 Errors:
 - 22001: An argument is too long.
 - 22004: `target`, `dry_run`, `confirm` or one of its elements is NULL.
 - 22023: The call has both `entry` and `context`, or neither. The entry or context is unknown, or the request did not change
   `target`. A list of entries is empty or malformed. An item of `confirm` is not a confirmation, or its column is no nullable key.
+- 23502: A deleted row has no value for a NOT NULL column.
 - 23514: The restored rows would violate a CHECK constraint on a rollup.
 - 40001: A concurrent transaction has erased an entry of the request. Repeat the call.
 - 42501: The caller lacks a privilege, or row-level security hides an entry or a row of the request.
+- 42P01: The table of a `skip` item is unknown.
+- 54000: The call would need more than 4 GB of memory.
 - 55000: A confirmation is missing. Something stays, and nothing else is left to revert. The context shares a transaction with
-  another context. A consent would be restored, and the caller does not own its table, or a rollup or trigger restores it. The
-  errors of `undo_transaction` that have no outcome apply too, such as those for a value that the log lacks.
+  another context. A consent would be restored, and the caller does not own its table, or a rollup or trigger restores it. A required
+  value was pruned or stored as a hash, or its column was converted or replaced. The table was truncated or had unaudited changes
+  since. The transaction dropped a column, changed a GENERATED ALWAYS key, wrote a table of a module, or inserted or updated a row
+  without a primary key. The log lacks `transaction_id`. A `json[]` or `jsonb[]` to write has an array as an element.
 
 Example:
 SET community_core.audit_context = 'request 5f2c';
@@ -74,23 +87,8 @@ $$;
 COMMENT ON FUNCTION undo_transaction(regclass, text) IS
 $$Undoes the changes that one transaction made to the tables of an audit log.
 
-It reverts the net change of each row, with the caller's privileges and under row-level security, and changes everything or
-nothing. Its writes are audited, so an undo can be undone. Their context is `undo of entry <entry>`, unless the session has
-set one. To preview an undo, roll it back. If later changes conflict with it, the error lists them, and `revert_changes` can
-revert the other changes.
-
-Rollups and generated columns are recomputed, and identity keys get their former values. A rollup that a CHECK constraint reads
-is applied once, after all writes. Bookkeeping columns, such as
-`updated_at` and `lock_version`, never cause a conflict, and each UPDATE increases `lock_version`. In a restored row, a column that was added since gets the value that
-its migration gave to the other rows. The rows of a deleted and erased person are excluded, as are the rows that reference them.
-
-A warning counts the excluded rows. Other warnings report columns that may not be restored exactly, unaudited tables that
-reference a restored row, secrets that remain unchanged in updated rows, and other logs with entries of the transaction.
-It also warns if it keeps matches that the transaction created, or reverts a person's own change to a column that their consent reads.
-Further warnings report a restored `oid`, whose large object may be gone, and a tree that was already inconsistent.
-An undo does not repeat data migrations, so it warns about added columns that get their initial value, and about dropped columns
-that the transaction had changed. It also warns if a trigger sets a column such as `paid_at`, and if a later transaction wrote
-the same values again.
+It is `revert_changes` without confirmations: it reverts the whole transaction exactly, or raises an error and changes nothing.
+The error lists what is in the way, and its hint is the call of `revert_changes` to continue with.
 
 Arguments:
 - target: An audited table. The caller needs SELECT on its log, and the privileges for each write on each table.
@@ -102,18 +100,15 @@ a primary key has a NULL `key`. If the current transaction has already undone th
 Errors:
 - 22004: A required argument is NULL.
 - 22023: The table is not audited, or has no such entry.
-- 23502: A deleted row has no value for a NOT NULL column. Any other constraint raises its usual error.
+- 23502: A deleted row has no value for a NOT NULL column.
+- 23503: A row would reference a deleted row.
+- 23505: Another row has taken a unique value.
+- 23514: A row would violate a CHECK constraint.
 - 40001: A concurrent transaction has erased one of the entries. Repeat the call.
 - 42501: The caller lacks a privilege, or row-level security hides an entry or a row of the transaction.
 - 54000: The undo would need more than 4 GB of memory.
-- 55000: A column to write has changed since, a primary key is in use, newer rows reference a row to delete, or a trigger
-  changed a written value. The undo would restore a consent to group statistics, or a yes in a mutual choice, or would break
-  a tree. `revert_changes` and `undo_changes` accept a confirmation for these, unless a rollup or a trigger restores the consent.
-  The undo would overwrite a later withdrawal. The entry was erased,
-  or a required value was erased, pruned or stored as a hash, or its column was converted or replaced. The table was truncated
-  or had unaudited changes since. The transaction dropped a column, changed a GENERATED ALWAYS key, inserted into a table of
-  people, wrote a table of a module, or inserted or updated a row without a primary key. The log lacks `transaction_id`. A
-  `json[]` or `jsonb[]` to write has an array as an element.
+- 55000: Something else would stay, such as a value that has changed since, or `revert_changes` would need a confirmation or
+  raise this error.
 
 Example:
 BEGIN;
@@ -121,65 +116,6 @@ DELETE FROM customers WHERE id = 42;
 COMMIT;
 SELECT * FROM community_core.undo_transaction('customers',
     (SELECT entry FROM community_core.audit_history('customers', '42') WHERE operation = 'DELETE'));
-$$;
-
-COMMENT ON FUNCTION undo_changes(regclass, text, text, text[], text[]) IS
-$$Undoes a transaction or a whole request, and can keep later values in the columns, rows and tables that you specify.
-
-It follows the rules of `undo_transaction`. The DETAIL of a conflict lists all conflicts of that transaction. Its last line is
-`Arguments for undo_changes: ` and a JSON object with the arrays `keep_later` and `skip` that resolve them. A total that keeps its
-later value does not reflect the undo, so recount it. Each warning appears once in a call. It warns if a column stays although
-it has not changed, or if rows stay while others are undone. `revert_changes` needs no list of columns, and is usually easier.
-The error of a foreign key or a unique index gets that line too. If the constraint is deferred, a warning has it.
-
-Restored consents and yeses need a confirmation by the table's owner. A broken tree (a nested set or materialized paths) needs
-one by the caller. The hint has the call, and the DETAIL ends with `Confirmation for undo_changes: ` and the same JSON object.
-A consent cannot be confirmed if the person made the undone change, a column that it reads has changed since, or the pair's
-match has ended. Its row is then a conflict.
-
-Arguments:
-- target: An audited table. With `context`, it can be any table of the log, or the log itself.
-- entry: An `entry` of `audit_history` or `audit_feed` for this table. Pass either `entry` or `context`.
-- context: A value of `community_core.audit_context`. Its transactions are undone in all tables of the log, newest first. The
-  writes get the context `undo of context <context>`, unless the session has set one.
-- keep_later: Columns as `table.column`, without quotes. If one of them has changed since in a row, or its former value references
-  a deleted row, none of them is updated in that row. In a restored row, a nullable foreign key to a deleted row becomes NULL,
-  unless it has ON DELETE CASCADE, a legal hold defers erasures, or an erasure is overdue.
-  A row that was edited since is never deleted.
-  An item that is no column can be a table's name. Its rows that were updated or inserted, and whose later DELETE is in the log,
-  then stay deleted, also for the older transactions of the context. This keeps no column of any other row.
-  `table.*` leaves each conflicting row of the table as it is, in all undone transactions: a row that is missing or was erased
-  from the log, whose key or unique value is taken, whose parent was deleted, or that is to be deleted but was edited or has
-  gained children. A changed column still needs `table.column`. If a row is not deleted or not restored, neither are its
-  children. A choice that stays keeps its match from returning.
-- skip: Tables whose entries are ignored, without quotes. They need not be audited any more, and may have been dropped.
-  An item that is no table can be a confirmation, such as `check of 11 consents` or `check of tree public.pages`. One that is
-  not needed is ignored.
-
-Returns: The columns of `undo_transaction`, and in `kept` the columns that did not get their logged values. `operation` is NULL
-if nothing was left to write in the row. If `kept` is empty too, the row stays deleted or as it is.
-A row appears once for each transaction that changed it.
-
-Errors:
-- 22001: An argument is too long.
-- 22004: `target`, `keep_later`, `skip` or one of their elements is NULL.
-- 22023: The call has both `entry` and `context`, or neither. The context is empty or unknown. `keep_later` contains a column of
-  a primary key.
-- 23503: A row would reference a deleted row.
-- 23505: Another row has taken a unique value.
-- 42501: Row-level security hides some entries of the context.
-- 42703: An item of `keep_later` is not a column, a table or `table.*`.
-- 42P01: A table in `skip` is unknown.
-- 55000: A confirmation is missing or has the wrong count. The context shares a transaction with another context, or a table
-  of the log records no context. The errors of `undo_transaction` apply too.
-
-Example:
-SET community_core.audit_context = 'request 5f2c';
-BEGIN;
-DELETE FROM customers WHERE id = 42;
-COMMIT;
-RESET community_core.audit_context;
-SELECT * FROM community_core.undo_changes('customers', context => 'request 5f2c');
 $$;
 
 COMMENT ON FUNCTION json_changes(jsonb, jsonb) IS
@@ -207,10 +143,10 @@ It updates the existing row or inserts a deleted one, with the caller's privileg
 other row. The write is audited with the context `restore of entry <entry>`, unless the session has set one. Without
 `overrides`, a row that already has this version is not written.
 
-A column keeps its current value if it is excluded, was added since, or has only a hash in the log. In a deleted row, such a
-column is filled as in `undo_transaction`, and a hash requires an override. A timestamp such as `updated_at` gets the current
-time, and `lock_version` increases by one. Rollups and generated columns are recomputed. Any other column that a migration has
-converted or replaced since requires an override.
+A column keeps its current value if it is excluded, was added since, or has only a hash in the log. A timestamp such as
+`updated_at` gets the current time, and `lock_version` increases by one. Rollups and generated columns are recomputed.
+A column requires an override if its former value cannot be restored exactly: a migration has converted, replaced or backfilled
+it, a deleted row had a hash or an excluded secret there, or it references a key that another row has taken since.
 
 It warns if the version was never committed, if excluded secrets remain unchanged in an existing row, and if it restores a
 deleted row although the audit triggers were disabled for a while.
@@ -229,12 +165,12 @@ Errors:
 - 22001: The text of `overrides` has more than 16 MB.
 - 22004: An argument is NULL.
 - 22023: The table is not audited, the key is invalid, the entry belongs to another row, or the row did not exist `before` it.
-  `overrides` is not an object, or specifies a column of the key or one that the database computes.
+  `overrides` is not an object, or changes a column of the key, or specifies one that the database computes.
 - 23502: A deleted row has no value for a NOT NULL column. Any other constraint raises its usual error.
 - 40001: A concurrent transaction has erased one of the entries. Repeat the call.
 - 42501: The caller lacks a privilege, or row-level security hides the row or one of its entries.
 - 42703: `overrides` specifies an unknown column.
-- 55000: The version was erased, belongs to another row of a person whose erasure is waiting, precedes unaudited changes, or lacks a required value. A trigger changed a written value. The
+- 55000: The version was erased, belongs to another row of a person whose erasure is waiting, precedes unaudited changes, or a column requires an override. A trigger changed a written value. The
   call would restore a consent to group statistics, or a yes in a mutual choice. The table belongs to a module.
   The write would break a tree, and `overrides` has neither `lft` nor `path`.
 

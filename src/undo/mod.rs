@@ -1,42 +1,35 @@
 //! Undoes what a transaction or a request did to the tables of an audit log, or [`restore`]s one
 //! row. Rows are written with the caller's privileges, and any error rolls back the whole call.
 //!
-//! [`guards`] checks the caller. [`call`] then resolves the [`arguments`], and runs these steps for
-//! each [`transaction`], newest first:
+//! [`guards`] checks the caller. [`revert`] then runs these steps for each transaction, newest first:
 //!
 //! 1. [`reading`] loads the transaction's *entries*, which are its rows in the log.
 //! 2. [`planning`] turns the entries of each changed row into one *write*: the INSERT, UPDATE or
 //!    DELETE that reverts the row.
-//! 3. [`checking`] locks the rows, and finds the later changes that conflict with the writes.
-//!    [`decisions`] removes the writes of the rows and values that stay as they are.
-//! 4. [`writing`] orders the writes and runs them. [`checking`] then reads the rows back, because
-//!    the application's triggers can change what was written.
-//! 5. [`warnings`] reports what could not be restored.
+//! 3. [`checking`] locks the rows, and finds the later changes that conflict with the writes. These
+//!    rows and values *stay* as they are. [`assumed`] adds the references without a constraint.
+//! 4. [`writing`] orders the remaining writes and runs them.
+//! 5. [`exactness`] finds the reasons why the result may differ from the earlier data.
 //!
-//! If a row stays as it is, the call may roll back and start again. At its end, it requires a
-//! confirmation for restored consents and for broken trees, and returns each row's [`outcome`].
+//! `revert_changes` then requires a confirmation for whatever stays or is inexact, and
+//! `undo_transaction` fails instead. `restore_row` plans its single write from the row's history,
+//! and shares the last two steps.
 //!
-//! In `undo_transaction` nothing may stay, and in `undo_changes` only what `keep_later` specifies.
-//! `revert_changes` keeps every later change, with the additional steps in [`revert`], and also
-//! respects the references without a constraint that [`assumed`] finds.
-//!
-//! `restore_row` plans its single write from the row's history, and shares the last three steps.
+//! Imports run one way. From the bottom, the order is `guards`, [`model`], `reading`, `planning`,
+//! `assumed`, `writing`, `checking`, `exactness`, and then `revert` and `restore`. `writing` is below
+//! `checking`, because some checks try a write and roll it back.
 
-mod arguments;
 mod assumed;
-mod call;
 mod checking;
-mod decisions;
+mod exactness;
 mod guards;
-mod outcome;
+mod model;
 mod planning;
 #[cfg(test)]
 mod properties;
 mod reading;
 mod restore;
 mod revert;
-mod transaction;
-mod warnings;
 mod writing;
 
 use crate::error::required;
@@ -46,8 +39,7 @@ use crate::pg::query::Snapshot;
 use crate::pg::rows::changed_rows::RowSide;
 use crate::pg::rows::jsonb_argument::JsonbArgument;
 use crate::pg::rows::jsonb_text::JsonbText;
-use arguments::{UndoMode, UndoRequest, UndoSelection};
-use call::undo;
+use model::request::{UndoRequest, UndoSelection};
 use pgrx::prelude::*;
 use restore::RestoreRequest;
 
@@ -64,53 +56,9 @@ fn undo_transaction(
     ),
 > {
     let _snapshot = Snapshot::PerQuery.enter();
-    let target = required(target, "target");
-    let entry = required(entry, "entry");
-    let request = UndoRequest {
-        target: target.oid(),
-        selection: UndoSelection::Entry(&entry),
-        keep_later: &[],
-        skip: &[],
-        confirm: &[],
-        mode: UndoMode::Transaction,
-    };
-    let rows = undo(&request).rows.into_iter();
-    TableIterator::new(rows.map(|row| {
-        let operation = row.written_operation();
-        (row.table, row.key, operation)
-    }))
-}
-
-#[pg_extern]
-fn undo_changes(
-    target: Option<Regclass>,
-    entry: default!(Option<Short>, "NULL"),
-    context: default!(Option<Short>, "NULL"),
-    keep_later: default!(Option<NameList>, "'{}'"),
-    skip: default!(Option<NameList>, "'{}'"),
-) -> TableIterator<
-    'static,
-    (
-        name!(table_name, String),
-        name!(key, Option<String>),
-        name!(operation, Option<&'static str>),
-        name!(kept, Vec<String>),
-    ),
-> {
-    let _snapshot = Snapshot::PerQuery.enter();
-    let request = UndoRequest {
-        target: required(target, "target").oid(),
-        selection: UndoSelection::of("undo_changes", entry.as_deref(), context.as_deref()),
-        keep_later: &required(keep_later, "keep_later").0,
-        skip: &required(skip, "skip").0,
-        confirm: &[],
-        mode: UndoMode::Changes,
-    };
-    let rows = undo(&request).rows.into_iter();
-    TableIterator::new(rows.map(|row| {
-        let operation = row.written_operation();
-        (row.table, row.key, operation, row.kept)
-    }))
+    let target = required(target, "target").oid();
+    let rows = revert::whole_transaction::undo(target, &required(entry, "entry")).into_iter();
+    TableIterator::new(rows.map(|row| (row.table, row.key, Some(row.operation.name()))))
 }
 
 #[pg_extern]
@@ -137,14 +85,10 @@ fn revert_changes(
     let _snapshot = Snapshot::PerQuery.enter();
     let request = UndoRequest {
         target: required(target, "target").oid(),
-        selection: UndoSelection::of("revert_changes", entry.as_deref(), context.as_deref())
-            .allowing_list(),
-        keep_later: &[],
-        skip: &[],
+        selection: UndoSelection::of(entry.as_deref(), context.as_deref()),
         confirm: &required(confirm, "confirm").0,
-        mode: UndoMode::Revert,
     };
-    revert::require_known_confirmations(request.confirm);
+    request.require_known_items();
 
     let lines = if required(dry_run, "dry_run") {
         revert::preview(&request)
@@ -193,5 +137,5 @@ fn restore_row(
 extension_sql_file!(
     "../../sql/extension/undo.sql",
     name = "undo_comments",
-    requires = [revert_changes, undo_transaction, undo_changes, restore_row]
+    requires = [revert_changes, undo_transaction, restore_row]
 );

@@ -1,8 +1,8 @@
 //! Seeded property tests that compare two parts of an undo with simple models: the net change of
 //! each row, and the order of the writes.
 
+use super::model::packed_row::PackedRow;
 use super::planning::net_change::{self, Tallies};
-use super::reading::packed_row::PackedRow;
 use super::writing::schedule::{self, Edge, EdgeKind, UndoStep};
 use proptest::collection::vec;
 use proptest::prelude::*;

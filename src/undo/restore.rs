@@ -1,29 +1,42 @@
 //! Implements `restore_row`, which resets one row to an earlier version.
 //!
 //! The caller selects the version by an *entry*, a row of the audit log, and can replace some of
-//! its values with *overrides*. [`version::at_entry`] finds the values, and [`UndoWriter`] writes
+//! its values with *overrides*. [`version::at_entry`] finds the values, and an [`UndoPlan`] writes
 //! them. The *live* row is the one in the table now.
+//!
+//! There is no argument `confirm`. A column that cannot be restored exactly needs an override.
 
-use super::checking::conflicts::Conflicts;
 use super::checking::consent::ConsentCheck;
 use super::checking::derived_consents::DerivedConsents;
 use super::checking::live_rows;
+use super::checking::replaced_parents::WrittenReferences;
 use super::checking::trees::StoredTree;
-use super::planning::column::Bookkeeping;
-use super::planning::comparison::has_value;
-use super::planning::target::{UndoTarget, WritePurpose};
-use super::planning::write::{self, UndoWrite};
-use super::reading::packed_row::PackedRow;
+use super::exactness::migrations::{Migrations, TableWrites};
+use super::exactness::triggers::FiredTriggers;
+use super::exactness::{read_back, values};
+use super::guards;
+use super::model::bookkeeping::{BookkeepingValues, next_bookkeeping_values};
+use super::model::catalog::CatalogCache;
+use super::model::column::Bookkeeping;
+use super::model::comparison::has_value;
+use super::model::context::{self, RESTORE_CONTEXT};
+use super::model::findings::Findings;
+use super::model::foreign_key::new_parent;
+use super::model::packed_row::PackedRow;
+use super::model::plan::UndoPlan;
+use super::model::target::{UndoTarget, WritePurpose};
+use super::model::write::{self, UndoWrite};
+use super::reading::activity::LogActivity;
+use super::reading::entries::LoggedTransaction;
 use super::reading::{entries, log_tables, used_entries, waiting_entries};
-use super::writing::bookkeeping::{self, next_bookkeeping_values};
-use super::writing::writer::{self, UndoWriter};
-use super::{guards, warnings};
+use super::writing::{missing_values, trial};
 use crate::attachment::feature::DerivedData;
 use crate::engines::audit::entry::LogEntry;
 use crate::engines::audit::images::ImageColumn;
+use crate::engines::audit::layout::EntryLayout;
 use crate::engines::audit::version::{self, RowVersion};
 use crate::engines::audit::{
-    AuditedRow, ENTRY_SETTINGS, HistoryReader, Log, has_pseudonym, spelling, table_name,
+    AuditedRow, ENTRY_SETTINGS, HistoryReader, Operation, has_pseudonym, spelling, table_name,
 };
 use crate::error::{self, undo as errors};
 use crate::pg::catalog;
@@ -31,7 +44,6 @@ use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::changed_rows::RowSide;
 use crate::pg::transaction::table_lock;
-use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
 pub struct RestoreRequest<'a> {
@@ -56,12 +68,12 @@ pub fn restore(request: &RestoreRequest) -> String {
         HistoryReader::of(request.table, None),
         request.key,
     ));
-    let mut writer = UndoWriter::default();
-    writer.begin(&[request.table]);
+    let mut cache = CatalogCache::default();
+    let mut plan = UndoPlan::new(cache.for_tables(&[request.table]));
     let mut target = UndoTarget::of(
         request.table,
         &audited_row.reader.recording,
-        &writer.derived,
+        &plan.catalog.derived,
     );
     target.purpose = WritePurpose::Restore;
     let key = PackedRow::from_iter(
@@ -70,7 +82,8 @@ pub fn restore(request: &RestoreRequest) -> String {
             .iter()
             .zip(audited_row.key.values.iter().map(ToString::to_string)),
     );
-    if writer
+    if plan
+        .catalog
         .derived
         .contains(&DerivedData::SideTable(request.table))
     {
@@ -80,109 +93,194 @@ pub fn restore(request: &RestoreRequest) -> String {
             "only an engine writes this table",
         );
     }
-    let overrides = read_overrides(&target, request.overrides);
+    let overrides = read_overrides(&target, &key, request.overrides);
     let layout = entries::layout(log, &recording);
     let waits = waiting_entries::KnownWaits::read();
     if waiting_entries::blocks_restore(&waits, &layout, request.entry, &target, &key) {
         error::raise(errors::erasure_waiting(&target.action(&key)));
     }
 
-    writer::in_context(&format!("restore of entry {}", request.entry), || {
-        // Lock the row before reading its entries. Otherwise a concurrent UPDATE could commit in
-        // between, and the live row would have a change that the entries lack.
-        let live =
-            live_rows::lock_visible(&target, &[&key], &target.audited(), "FOR NO KEY UPDATE")
-                .remove(0);
-        let version = version::at_entry(
-            &audited_row,
-            request.entry,
-            request.side,
-            live.as_ref().map(PackedRow::unpack),
-        );
+    context::run_in(
+        &format!("{RESTORE_CONTEXT} entry {}", request.entry),
+        || {
+            // Lock the row before reading its entries. Otherwise a concurrent UPDATE could commit in
+            // between, and the live row would have a change that the entries lack.
+            let live =
+                live_rows::lock_visible(&target, &[&key], &target.audited(), "FOR NO KEY UPDATE")
+                    .remove(0);
+            let version = version::at_entry(
+                &audited_row,
+                request.entry,
+                request.side,
+                live.as_ref().map(PackedRow::unpack),
+            );
 
-        let mut conversions = version.conversions.clone();
-        conversions.retain(|name, _| !overrides.has(name));
-        target.set_conversions(conversions);
-        target.fills = PackedRow::from_iter(&version.fills);
-        let values = known_values(&target, &key, &version, &overrides, live.as_ref());
-        writer.writes.extend(match &live {
-            Some(live) => update(&target, live, &values, &overrides),
-            None => Some(insert(&target, &version, key.with(&values), &overrides)),
-        });
-        writer.targets.push(target);
+            let mut conversions = version.conversions.clone();
+            conversions.retain(|name, _| !overrides.has(name));
+            target.set_conversions(conversions);
+            target.fills = PackedRow::from_iter(&version.fills);
+            let changes = audited_row.changes();
+            let named = changes.iter().find(|one| one.id == request.entry);
+            target.first_change = named.and_then(|one| one.moment).unwrap_or(i64::MIN);
 
-        writer.lock();
-        let mut conflicts = Conflicts::default();
-        writer.check(&mut conflicts);
-        conflicts.raise_any(None);
-        write_checked(&mut writer, &overrides);
+            let mut findings = Findings::default();
+            let values = known_values(
+                &target,
+                &key,
+                &version,
+                &overrides,
+                live.as_ref(),
+                &mut findings,
+            );
+            plan.writes.extend(match &live {
+                Some(live) => update(&target, live, &values, &overrides),
+                None => Some(insert(&target, &version, key.with(&values), &overrides)),
+            });
+            plan.targets.push(target);
 
-        let target = &writer.targets[0];
-        warnings::of_fills(&writer.sent, target, &writer.writes, &overrides);
-        warnings::of_uncommitted(&writer.sent, target, &key, &version, &overrides);
-        if live.is_some() {
-            warnings::of_secrets(&writer.sent, target, &overrides);
-        }
-        let row = readable_row(target, &key);
+            plan.add_constraints(&mut cache, &[]);
+            live_rows::lock(&mut plan);
 
-        let changes = audited_row.changes();
-        warn_of_migrations(&writer, &layout.log, request, &changes);
-        let used_ids: Vec<_> = changes.into_iter().map(|entry| entry.id).collect();
-        used_entries::lock(&audited_row.reader.layout, &used_ids);
-        waits.refuse_new_waits(&layout, &used_ids);
-        row
-    })
+            let target = &plan.targets[0];
+            for write in &mut plan.writes {
+                if write.operation == Operation::Insert {
+                    live_rows::renew_converted(target, write, &mut BookkeepingValues::default());
+                }
+            }
+            missing_values::require_values(target, &plan.writes);
+            values::review(target, &plan.writes, &overrides, &mut findings);
+            values::warn_of_uncommitted(&mut findings.warnings, target, &key, &version, &overrides);
+            review_history(&plan, &key, &layout, request, &changes, &mut findings);
+            require_overrides(target, &key, &overrides, &mut findings);
+
+            write_checked(&mut plan, &overrides, &mut findings);
+            let target = &plan.targets[0];
+            require_overrides(target, &key, &overrides, &mut findings);
+            findings.warnings.send();
+            let row = readable_row(target, &key);
+
+            let used_ids: Vec<_> = changes.into_iter().map(|entry| entry.id).collect();
+            used_entries::lock(&audited_row.reader.layout, &used_ids);
+            waits.refuse_new_waits(&layout, &used_ids);
+            row
+        },
+    )
 }
 
-/// Warns about the added columns that got a guessed value, and about the dropped columns that the
-/// row's `changes` after the restored version have changed.
-fn warn_of_migrations(
-    writer: &UndoWriter,
-    log: &Log,
+/// Raises 55000 for the first column of the `findings` that has no override.
+fn require_overrides(
+    target: &UndoTarget,
+    key: &PackedRow,
+    overrides: &PackedRow,
+    findings: &mut Findings,
+) {
+    for inexact in findings.take_inexact(&[]) {
+        if let Some(column) = inexact.column.filter(|name| !overrides.has(name)) {
+            let reason = inexact.report.message();
+            error::raise(errors::needs_override(&target.action(key), reason, &column));
+        }
+    }
+}
+
+/// Reports the columns whose logged values a migration has outdated, or whose referenced key belongs
+/// to another row now. `changes` has the row's entries.
+fn review_history(
+    plan: &UndoPlan,
+    key: &PackedRow,
+    layout: &EntryLayout,
     request: &RestoreRequest,
     changes: &[LogEntry],
+    findings: &mut Findings,
 ) {
-    let tables = log_tables::all(log);
+    let target = &plan.targets[0];
+    let tables = log_tables::all(&layout.log);
     let table = tables.iter().find(|one| one.includes(request.table));
     let named = changes.iter().find(|one| one.id == request.entry);
-    if let (Some(table), Some(named)) = (table, named) {
-        let is_reverted = request.side == RowSide::Old || named.new.is_none();
-        for change in changes {
-            if change.moment > named.moment || is_reverted && change.id == named.id {
-                let images = [&change.old, &change.new];
-                let images = images.map(|image| image.as_ref().map(PackedRow::from_iter));
-                let images = images.each_ref().map(Option::as_ref);
-                let moment = change.moment.unwrap_or(i64::MAX);
-                let target = &writer.targets[0];
-                warnings::of_dropped_columns(&writer.sent, target, table, images, moment);
+    let (Some(table), Some(named)) = (table, named) else {
+        return;
+    };
+    let mut require = |column: &str, report| {
+        findings
+            .inexact(request.table, report)
+            .in_column(column)
+            .add_keys([target.result_key(key)])
+    };
+
+    let transaction = LoggedTransaction::of(&named.origin);
+    let mut activity = LogActivity::new(layout);
+    activity.since = named.origin.time;
+    activity.undone.extend(transaction.clone());
+    let mut references = WrittenReferences::default();
+    references.add(plan);
+    for (parent, value) in references.replaced(&activity) {
+        for key in plan
+            .keys
+            .iter()
+            .filter(|key| key.constraint.referenced == parent)
+        {
+            if plan
+                .writes
+                .iter()
+                .any(|write| new_parent(key, write).as_ref() == Some(&value))
+            {
+                let column = &key.child_columns[0];
+                require(column, errors::replaced_parent(column, &table_name(parent)));
             }
         }
     }
-    writer.sent.warn_of_migrations();
+
+    // If the version had another value in a dropped column, such as `is_private`, then an existing
+    // row has the wrong value in the column that a backfill has derived from it.
+    let is_reverted = request.side == RowSide::Old || named.new.is_none();
+    let has_dropped_value = changes.iter().any(|change| {
+        let images =
+            [&change.old, &change.new].map(|image| image.as_ref().map(PackedRow::from_iter));
+        let moment = change.moment.unwrap_or(i64::MAX);
+        (change.moment > named.moment || is_reverted && change.id == named.id)
+            && !table
+                .dropped_changes(target, images.each_ref().map(Option::as_ref), moment)
+                .is_empty()
+    });
+    let own = TableWrites {
+        log: &layout.log,
+        table,
+        target,
+        writes: &plan.writes,
+        transaction: transaction.as_ref(),
+    };
+    let mut migrations = Migrations::default();
+    if has_dropped_value {
+        for name in migrations.backfilled_columns(&own) {
+            require(&name, errors::migrated(&target.name, &name, "added"));
+        }
+    }
+    migrations.review(plan, &own, findings);
 }
 
 /// Writes the row, and raises an error if that restores a consent or breaks a tree. A caller who
 /// overrides `lft` or `path` has chosen the node's position, and may correct the other nodes next.
-fn write_checked(writer: &mut UndoWriter, overrides: &PackedRow) {
+fn write_checked(plan: &mut UndoPlan, overrides: &PackedRow, findings: &mut Findings) {
     let has_position = overrides.has("lft") || overrides.has("path");
     let mut tree = None;
     if !has_position {
-        tree = StoredTree::changed_by(&writer.targets[0], &writer.writes);
+        tree = StoredTree::changed_by(&plan.targets[0], &plan.writes);
     }
     let mut derived = DerivedConsents::default();
-    derived.before_writes(writer);
-    let consents = ConsentCheck::before_writes(writer);
+    derived.before_writes(plan);
+    let consents = ConsentCheck::before_writes(plan);
 
-    writer.write(None);
+    let triggers = FiredTriggers::of(plan);
+    read_back::write_and_verify(plan, &triggers, findings);
 
-    consents.refuse_restored(writer);
+    consents.refuse_restored(plan);
     derived.refuse_unexplained(&[]);
-    if tree.is_some_and(|tree| tree.was_broken(&writer.sent)) {
-        error::raise(errors::broken_tree(&writer.targets[0].name));
+    if tree.is_some_and(|tree| tree.was_broken(&mut findings.warnings)) {
+        error::raise(errors::broken_tree(&plan.targets[0].name));
     }
 }
 
-fn read_overrides(target: &UndoTarget, text: &str) -> PackedRow {
+/// A column of the primary `key` is accepted only with the value that it has there.
+fn read_overrides(target: &UndoTarget, key: &PackedRow, text: &str) -> PackedRow {
     if !text.starts_with('{') {
         error::raise(errors::overrides_not_object());
     }
@@ -192,7 +290,7 @@ fn read_overrides(target: &UndoTarget, text: &str) -> PackedRow {
         if !catalog::has_column(&catalog::open(target.table.oid), name) {
             error::raise(errors::unknown_override(&target.name, name));
         }
-        if target.key.iter().any(|key| key == name) {
+        if key.has(name) && key.get(name) != overrides.get(name) {
             error::raise(errors::fixed_override(
                 &target.name,
                 name,
@@ -215,15 +313,15 @@ fn read_overrides(target: &UndoTarget, text: &str) -> PackedRow {
 }
 
 /// Returns the version's values that can be written, except overridden ones. Raises an error if a
-/// needed value was erased, its column was replaced, or, for a live row, its type was changed. For
-/// a value that was logged inexactly, such as a hash, a live row keeps its own, and a deleted row
-/// is refused.
+/// needed value was erased, its column was replaced, or, for a live row, its type was changed. A
+/// value that was logged only as its hash needs an override, unless the live row has it.
 fn known_values(
     target: &UndoTarget,
     key: &PackedRow,
     version: &RowVersion,
     overrides: &PackedRow,
     live: Option<&PackedRow>,
+    findings: &mut Findings,
 ) -> PackedRow {
     for replacement in &version.replacements {
         let column = target.columns.get(&replacement.present);
@@ -244,7 +342,7 @@ fn known_values(
         else {
             if !column.is_computed() && !column.is_bookkeeping_by_name() {
                 target.refuse(
-                    errors::lost_value,
+                    errors::unknown_value,
                     key,
                     &format!("the value of column \"{name}\" was erased, or no entry holds it"),
                 );
@@ -266,13 +364,15 @@ fn known_values(
         };
         match (loss, live) {
             (None, _) => known.push((name, value)),
-            (Some(reason), None) => target.refuse(errors::lost_value, key, &reason),
             (Some(_), Some(live)) if has_value(target, live, name, value) => (),
-            (Some(reason), Some(_)) => {
-                errors::live_value_kept(&target.name, &reason).report(PgLogLevel::WARNING)
+            (Some(reason), _) => {
+                let inexact =
+                    findings.inexact(target.table.oid, errors::lost_value(&target.name, &reason));
+                inexact.in_column(name).add_keys([target.result_key(key)]);
             }
         }
     }
+    require_overrides(target, key, overrides, findings);
     known.into_iter().collect()
 }
 
@@ -285,7 +385,7 @@ fn is_renewed(target: &UndoTarget, key: &PackedRow, name: &str, value: &str) -> 
         return column.is_computed() || column.is_bookkeeping_by_name();
     }
     let trial = key.with(&PackedRow::from_iter([(name, value)]));
-    bookkeeping::probe(target, &[&trial], &[name.to_owned()], name) == [true]
+    trial::probe(target, &[&trial], &[name.to_owned()], name) == [true]
 }
 
 /// Plans the UPDATE of the live row. Returns `None` if no column needs restoring and there are no
@@ -317,7 +417,7 @@ fn update(
             .with(overrides)
             .with(&live.project(&[name.to_owned()]));
         let columns: Vec<_> = trial.names().map(str::to_owned).collect();
-        if bookkeeping::probe(target, &[&trial.with(&key)], &columns, name) == [true] {
+        if trial::probe(target, &[&trial.with(&key)], &columns, name) == [true] {
             changed = changed.filter(|other, _| other != name);
         }
     }

@@ -11,6 +11,6 @@ CALL later('1', 'DELETE FROM users WHERE id = 1');
 CALL later('2', 'UPDATE users SET name = NULL, deleted_at = now() WHERE id = 2');
 
 SELECT test.equal(preview('users'), 'users 1 erasure waiting; users 2 erasure waiting; users 3 {name} reverted');
-SELECT test.equal(offer, 'Arguments {"keep_later":["users.*"],"skip":[]}') FROM refusal(undo());
-SELECT undo('{users.*}') \gexec
+SELECT test.equal(offer, '{partial}') FROM refusal(undo());
+SELECT undo('{partial}') \gexec
 SELECT test.equal(string_agg(concat(id, name), ', ' ORDER BY id), '2, 3Cy') FROM users;

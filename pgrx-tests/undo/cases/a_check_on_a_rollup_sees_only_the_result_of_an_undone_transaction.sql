@@ -20,9 +20,9 @@ DECLARE
     statement text;
 BEGIN
     FOREACH statement IN ARRAY statements LOOP
-        FOR way IN 1 .. 3 LOOP
+        FOR way IN 1 .. 2 LOOP
             CALL mistake('job', statement);
-            EXECUTE CASE way WHEN 1 THEN revert('public_audit.audit_log') WHEN 2 THEN undo() ELSE (
+            EXECUTE CASE way WHEN 1 THEN revert('public_audit.audit_log') ELSE (
                 SELECT format('SELECT undo_transaction(%L, %L)', table_name, entry) FROM audit_feed('public_audit.audit_log') LIMIT 1) END;
             COMMIT;
             PERFORM test.equal((TABLE state), before, statement);
@@ -48,7 +48,8 @@ INSERT INTO tickets VALUES (2, 1);
 -- The added seats stay if they were sold since.
 CALL mistake('job', :'more_seats');
 CALL later('31', 'INSERT INTO tickets VALUES (4, 1)');
-SELECT test.fails(undo(), '23514');
+SELECT test.fails(format('SELECT undo_transaction(%L, %L)', 'events', max(entry::int)), '23514')
+FROM audit_feed('events', context => currval('requests')::text);
 SELECT test.equal(lines(revert('tickets', '{partial}')), 'events 1 {seats} check violated; tickets 3 reverted');
 DELETE FROM tickets WHERE id = 4;
 UPDATE events SET seats = 3;
@@ -56,10 +57,10 @@ UPDATE events SET seats = 3;
 -- A ticket does not return to an event that is full again.
 CALL mistake('job', 'DELETE FROM tickets WHERE id = 2');
 CALL later('32', 'INSERT INTO tickets VALUES (4, 1)');
-SELECT test.fails(call, '23514', 'events_check') FROM unnest(ARRAY[undo(), revert('tickets'), revert('tickets', dry_run => true)]) call;
+SELECT test.fails(call, '23514', 'events_check') FROM unnest(ARRAY[revert('tickets'), revert('tickets', dry_run => true)]) call;
 
 SELECT create_rollup('events', 'sold', 'sum(quantity)', 'tickets', at_commit => true);
-SELECT test.fails(call, '23514', 'events_check') FROM unnest(ARRAY[undo(), revert('tickets'), revert('tickets', dry_run => true)]) call;
+SELECT test.fails(call, '23514', 'events_check') FROM unnest(ARRAY[revert('tickets'), revert('tickets', dry_run => true)]) call;
 UPDATE tickets SET id = 2 WHERE id = 4;
 CALL undo_in_each_way(:'exchange', :'more_seats');
 SELECT test.equal(count(*), 0, 'wrong sums') FROM verify_counters('events');

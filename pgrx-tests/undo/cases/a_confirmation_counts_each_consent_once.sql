@@ -16,8 +16,8 @@ INSERT INTO consents SELECT id FROM staff;
 INSERT INTO likes VALUES (1, 2), (2, 1);
 
 CALL mistake('job', 'DELETE FROM consents; DELETE FROM likes; DELETE FROM matches');
-SELECT test.fails(undo(), '55000', 'check of 5 consents');
+SELECT test.fails(undo(), '55000', '5 consents');
 INSERT INTO consents_1 VALUES (3);
 DELETE FROM consents_1;
-SELECT test.equal(staying(undo('{consents.*}', '{check of 4 consents}')), '{consents 3}');
+SELECT test.equal(staying(undo('{partial, 4 consents}')), '{consents 3}');
 SELECT test.equal(count(*), 1, 'matches') FROM matches;

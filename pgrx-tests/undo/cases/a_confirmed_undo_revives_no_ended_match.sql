@@ -17,41 +17,38 @@ CALL mistake('job', 'DELETE FROM likes');
 DELETE FROM matches WHERE a = 'ed';
 INSERT INTO likes (who, whom) VALUES ('gus', 'hal');
 DELETE FROM likes;
-SELECT test.equal(offer, 'Arguments {"keep_later":["likes.*"],"skip":[]}') FROM refusal(undo());
-SELECT test.equal(staying(undo('{likes.*}', '{check of 3 consents}')), '{likes 3, likes 4, likes 5, likes 6, likes 7}');
+SELECT test.equal(offer, '{3 consents, partial}') FROM refusal(undo());
+SELECT test.equal(staying(undo('{partial, 3 consents}')), '{likes 3, likes 4, likes 5, likes 6, likes 7}');
 SELECT test.equal((TABLE state), 'abh / ag');
 
 -- Bo ends a match. The application deletes it in a later transaction than the choices.
 CALL mistake('bo', $$DELETE FROM likes WHERE 'bo' IN (who, whom)$$, $$DELETE FROM matches WHERE b = 'bo'$$);
-SELECT undo('{likes.*}', '{check of 1 consents}') \gexec
+SELECT undo('{partial, 1 consent}') \gexec
 SELECT test.equal((TABLE state), 'ah / g');
 
 -- A choice that stays deleted keeps its match from returning too.
 CALL pair('ida', 'jo'); CALL pair('kai', 'lu');
 CALL mistake('job', $$UPDATE likes SET yes = false WHERE who > 'i'; DELETE FROM matches WHERE a > 'i'$$);
 DELETE FROM likes WHERE who = 'ida';
-SELECT undo('{likes}', '{check of 3 consents}') \gexec
+SELECT undo('{partial, 3 consents}') \gexec
 SELECT test.equal((TABLE state), 'ahjkl / gk');
 
 CALL mistake('job', $$CALL pair('max', 'nia')$$);
-SELECT undo() \gset
-\set said `psql -XAtq -c BEGIN -c :'undo' 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING: +the undo keeps the matches', :'said');
+SELECT test.holds(detail ~ 'matches: consent', detail) FROM refusal(undo());
 DELETE FROM matches WHERE a = 'max';
-\set said `psql -XAtqc :'undo' 2>&1`
-SELECT test.holds(:'said' !~ 'WARNING|ERROR', :'said');
+SELECT undo() \gexec
 
 -- The undo's snapshot is older than the end of the match.
 CALL mistake('job', $$DELETE FROM likes WHERE who = 'hal'$$);
 BEGIN ISOLATION LEVEL REPEATABLE READ;
 SELECT test.dblink_exec('other', $$DELETE FROM matches WHERE a = 'gus'$$);
-SELECT test.holds(detail ~ 'match was deleted', detail) FROM refusal(undo(skip => '{check of 1 consents}'));
+SELECT test.holds(detail ~ 'likes: consent', detail) FROM refusal(undo('{1 consent}'));
 ROLLBACK;
 
 SELECT stop_audit_changes('matches');
 CALL mistake('job', $$DELETE FROM likes WHERE who = 'kai'$$);
 DELETE FROM matches;
-SELECT test.holds(detail ~ 'cannot show whether that match has ended', detail) FROM refusal(undo(skip => '{check of 1 consents}'));
+SELECT test.holds(detail ~ 'likes: consent', detail) FROM refusal(undo('{1 consent}'));
 
 -- No written row explains the yes that this trigger gives.
 INSERT INTO likes (who, whom, yes) VALUES ('o', 'p', true), ('q', 'r', true), ('o', 'r', false);

@@ -14,7 +14,7 @@ SELECT format('UPDATE chores SET priority = priority + 1 WHERE id = %s', 1 + n %
 CALL later('31', 'UPDATE chores SET priority = 1 WHERE id = 2');
 SELECT test.fails(revert_list(list), '22023', pattern)
 FROM (VALUES ('{}', 'is empty'), ('{1,NULL}', 'NULL'), ('{1,2', 'malformed'), ('{1,x}', 'no entry "x"'), ('{1,99}', 'no entry "99"')) bad (list, pattern);
-SELECT test.fails($$SELECT undo_changes('chores', '{1,2}')$$, '22023');
+SELECT test.fails($$SELECT undo_transaction('chores', '{1,2}')$$, '22023');
 SELECT test.equal(lines(revert_list('{3, 1, 4, 02, 1}', '{partial}')),
     'chores 1 {priority} reverted; chores 1 {priority} reverted; chores 2 {priority} changed since by 31; chores 2 {priority} changed since by 31');
 SELECT test.equal(array_agg(priority ORDER BY id), '{0, 1}') FROM chores;

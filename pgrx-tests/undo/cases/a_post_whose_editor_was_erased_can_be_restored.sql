@@ -22,5 +22,5 @@ FROM community_core.revert_changes('posts', context => 'script', confirm => '{pa
 WHERE table_name::text = 'public.posts';
 SELECT test.equal(array_agg(notes::text), '{"(1,moderated,)"}') FROM notes;
 
-SELECT community_core.undo_changes('posts', context => 'script', keep_later => '{posts.*,posts.updated_by_id}');
+SELECT community_core.revert_changes('posts', context => 'script', confirm => '{partial, set null posts.updated_by_id}');
 SELECT test.equal(array_agg(posts::text ORDER BY id), '{"(1,plain,)","(2,moderated,)"}') FROM posts;

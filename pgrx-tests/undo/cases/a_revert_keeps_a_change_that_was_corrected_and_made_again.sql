@@ -20,8 +20,9 @@ CALL later('2', 'UPDATE posts SET hidden = true WHERE id = 1');
 CALL later('3', 'UPDATE posts SET price = 7 WHERE id = 2');
 CALL later('3', 'UPDATE posts SET price = 5 WHERE id = 2');
 CALL later('4', 'UPDATE posts SET price = 20 WHERE id = 3; UPDATE posts SET price = 5 WHERE id = 3');
-SELECT test.equal(lines(revert('posts', '{partial}')), 'posts 1 {hidden} changed since by 2; posts 1 {price} partly reverted; '
-                                                       'posts 2 {hidden,price} reverted; posts 3 {hidden,price} reverted');
+SELECT test.equal(lines(revert('posts', '{partial, inexact public.posts}')),
+                  'posts 1 {hidden} changed since by 2; posts 1 {price} partly reverted; '
+                  'posts 2 {hidden,price} reverted by 3; posts 3 {hidden,price} reverted');
 SELECT test.equal(string_agg(posts::text, ' ' ORDER BY id), '(1,t,20) (2,f,20) (3,f,20)') FROM posts;
 
 -- The request's own transactions are no later changes.
@@ -35,7 +36,7 @@ CALL mistake('0', $$INSERT INTO links VALUES (1, 'a'), (2, 'a')$$);
 CALL later('1', 'DELETE FROM links WHERE post_id = 1');
 CALL later('2', $$INSERT INTO links VALUES (1, 'a')$$);
 CALL later('3', $$DELETE FROM links WHERE post_id = 2; INSERT INTO links VALUES (2, 'a')$$);
-SELECT lines(revert('links', '{partial}'));
+SELECT lines(revert('links', '{partial, inexact public.links}'));
 SELECT test.equal(array_agg(post_id), '{1}') FROM links;
 
 -- Ada is restored and then closes her account. Another person has Cy's id for a while.
@@ -44,7 +45,8 @@ CALL later('9', $$INSERT INTO users VALUES (3, 'Dora')$$);
 SELECT lines(revert('users', '{partial}'));
 CALL later('1', 'DELETE FROM users WHERE id = 1');
 CALL later('9', 'DELETE FROM users WHERE id = 3');
-SELECT test.holds(lines ~ 'diaries 1 erasure waiting.*users 1 deleted since by 1.*users 3 reverted', lines) FROM lines(revert('users', '{partial}'));
+SELECT test.holds(lines ~ 'diaries 1 erasure waiting.*users 1 deleted since by 1.*users 3 reverted', lines)
+FROM lines(revert('users', '{partial, inexact public.users}'));
 SELECT test.equal(array_agg(name ORDER BY id), '{Bob,Cy}') FROM users;
 SELECT test.equal(count(*), 1, 'waiting erasures of Ada') FROM community_state.waiting_erasure WHERE id = '1';
 
@@ -73,6 +75,6 @@ SELECT 'UPDATE test.model SET value = floor(random() * 3) WHERE random() < 0.5',
        format('CALL later(%L, %L)', round, :'copy_model')
 FROM generate_series(1, 4) AS round \gexec
 SELECT test.holds(count(*) FILTER (WHERE was_put_back) > 5 AND count(*) FILTER (WHERE NOT was_put_back) > 5) FROM test.model WHERE value = 1;
-SELECT lines(revert('profiles', '{partial}'));
+SELECT lines(revert('profiles', '{partial, inexact public.profiles}'));
 UPDATE test.model SET value = 0 WHERE value = 1 AND NOT was_put_back;
 SELECT test.equal(count(*), 0, 'rows that differ from the model') FROM (TABLE test.modelled EXCEPT TABLE profiles) AS different;

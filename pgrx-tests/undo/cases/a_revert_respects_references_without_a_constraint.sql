@@ -49,14 +49,11 @@ SELECT test.equal(lines(revert('posts', '{partial}')),
     'posts 17 reverted; posts 18 still referenced by 8; posts 19 reverted; shop_orders 10 still referenced by 1; shop_orders 11 reverted');
 RESET ROLE;
 
--- The request's own children stay with their parent, and keep it. The other calls know only constraints.
+-- The request's own children stay with their parent, and keep it.
 CALL mistake('job', 'INSERT INTO posts (id) VALUES (20), (21), (22)', $$INSERT INTO comments VALUES (20, 'Post', '20'), (21, 'Post', '21'), (22, 'Post', '22')$$);
 CALL later('10', $$UPDATE posts SET title = 'kept' WHERE id = 20; UPDATE comments SET body = 'kept' WHERE id = 21$$);
 SELECT test.equal(preview('posts'), 'comments 20 stays with parent by 10; comments 21 changed since by 10; comments 22 reverted; '
                                     'posts 20 changed since by 10; posts 21 still referenced by 10; posts 22 reverted');
-CALL mistake('job', 'INSERT INTO posts (id) VALUES (23)');
-CALL later('11', $$INSERT INTO comments VALUES (23, 'Post', '23')$$);
-SELECT test.equal(staying(undo()), '{}');
 
 -- A loop writes a number before the post that has it. The number blocks only if its row stays.
 CALL mistake('job', 'INSERT INTO posts VALUES (30, NULL, 32), (31, NULL, 33)', 'INSERT INTO posts (id) VALUES (32), (33)');

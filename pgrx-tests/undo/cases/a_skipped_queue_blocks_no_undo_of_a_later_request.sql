@@ -9,7 +9,7 @@ SELECT audit_tables();
 \set request 'WITH job AS (INSERT INTO jobs DEFAULT VALUES) UPDATE prices SET cents = cents + 1; UPDATE jobs SET is_done = true'
 \set undo 'SELECT undo_transaction(''prices'', (SELECT entry FROM audit_feed(''prices'') LIMIT 1))'
 :request;
-SELECT test.fails(:'undo', '55000', 'jobs.*skip');
+SELECT test.fails(:'undo', '55000', 'public.jobs');
 SELECT audit_tables(skip => '{jobs}');
 :request;
 :undo;

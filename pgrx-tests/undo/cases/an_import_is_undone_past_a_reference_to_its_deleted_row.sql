@@ -16,9 +16,7 @@ DO $$
 BEGIN
     FOR deleted IN 1 .. 7 LOOP
         DELETE FROM posts WHERE id BETWEEN 1 AND 3 AND deleted >> (id - 1) & 1 = 1;
-        PERFORM test.equal(split_part(conflicts($call$SELECT undo_changes('posts', context => 'import')$call$), 'undo_changes: ', 2),
-                           '{"keep_later":["posts"],"skip":[]}');
-        PERFORM undo_changes('posts', context => 'import', keep_later => '{posts}');
+        PERFORM revert_changes('posts', context => 'import');
         PERFORM test.equal(ARRAY(SELECT id FROM posts), '{0}');
         PERFORM test.equal(ARRAY(SELECT last_post_id FROM forums ORDER BY id), '{0,NULL}');
         ROLLBACK;
@@ -26,17 +24,17 @@ BEGIN
 END $$;
 
 -- A trigger or a cascade could give the temporary NULL a lasting effect, so the conflict remains.
-\set call 'SELECT undo_changes(''posts'', context => ''import'', keep_later => ''{posts}'')'
+\set call 'SELECT revert_changes(''posts'', context => ''import'')'
 BEGIN;
 DELETE FROM posts WHERE id = 2;
 SAVEPOINT plain;
 CREATE FUNCTION react() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
 CREATE TRIGGER react BEFORE UPDATE ON forums FOR EACH ROW EXECUTE FUNCTION react();
-SELECT test.fails(:'call', '23503', 'would reference a deleted row');
+SELECT test.fails(:'call', '55000', 'partial');
 ROLLBACK TO plain;
 CREATE UNIQUE INDEX ON forums (id, last_post_id);
 CREATE TABLE teasers (forum_id int, post_id int, FOREIGN KEY (forum_id, post_id) REFERENCES forums (id, last_post_id) ON UPDATE CASCADE);
-SELECT test.fails(:'call', '23503', 'would reference a deleted row');
+SELECT test.fails(:'call', '55000', 'partial');
 ROLLBACK;
 
 -- Another request wrote the reference, so undoing this one would end with it. NULL must not remain.
@@ -48,13 +46,4 @@ SET community_core.audit_context = 'mixed';
 UPDATE forums SET last_post_id = 4;
 RESET community_core.audit_context;
 DELETE FROM posts WHERE id = 5;
-SELECT test.fails($$SELECT undo_changes('posts', context => 'mixed', keep_later => '{posts}')$$, '23503', 'last_post_id');
-
--- The forum was pointed at an imported post later. The guide says to clear that column first.
-UPDATE forums SET last_post_id = 3;
-DELETE FROM posts WHERE id = 4;
-\set call 'SELECT undo_changes(''posts'', context => ''import'', keep_later => ''{posts, forums.last_post_id}'')'
-SELECT test.holds(conflicts(:'call') ~ 'it has gained rows');
-UPDATE forums SET last_post_id = NULL;
-:call;
-SELECT test.equal(ARRAY(SELECT id FROM posts), '{0}');
+SELECT test.equal(array_agg(DISTINCT outcome), '{parent missing}') FROM revert_changes('posts', context => 'mixed', dry_run => true) WHERE action = 'update';

@@ -12,7 +12,7 @@ BEGIN;
 SELECT test.equal(state, NULL, 'only the state after the whole call counts') FROM refusal(undo());
 ROLLBACK;
 UPDATE folders SET path = '03' WHERE id = 1;
-SELECT test.equal(ARRAY[state, offer], ARRAY['55000', 'Confirmation {"keep_later":[],"skip":["check of tree public.folders"]}']) FROM refusal(undo());
+SELECT test.equal(offer, '{tree public.folders}') FROM refusal(undo());
 SELECT entry FROM audit_feed('folders', operation => 'DELETE') \gset
 SELECT test.fails(format($$SELECT restore_row('folders', '2', %L)$$, :entry), '55000', 'tree.*overrides');
 SELECT restore_row('folders', '2', :'entry', '{"path": "0301"}');
@@ -27,7 +27,7 @@ SELECT test.equal(state, NULL, 'a tree that is already broken blocks nothing') F
 DELETE FROM folders;
 CALL mistake('job', $$INSERT INTO folders VALUES (1, '01', 1, 1), (2, '0101', 2, 0)$$);
 UPDATE folders SET name = 'later' WHERE id = 2;
-SELECT test.fails(undo('{folders.*}'), '55000', 'check of tree');
+SELECT test.fails(undo('{partial}'), '55000', 'tree public.folders');
 
 -- One query undoes a request's transactions separately. The tree is broken between two of them.
 CALL mistake('job', 'DELETE FROM folders WHERE id = 2', 'UPDATE folders SET numchild = 0', $$INSERT INTO folders VALUES (5, '05', 1, 0)$$);
@@ -42,10 +42,11 @@ SELECT bool_and(lft < rgt
     AND NOT EXISTS (SELECT FROM "Pages" o WHERE o.id <> n.id
                     AND (ARRAY[o.lft, o.rgt] && ARRAY[n.lft, n.rgt] OR o.lft < n.lft AND o.rgt BETWEEN n.lft AND n.rgt)))
 FROM "Pages" n;
+SELECT set_option('public_audit.audit_log', 'ignore_references', 'public."Pages".parent_id');
 SELECT setseed(0.2);
 DO $$
 DECLARE
-    confirmation text;
+    confirmation text[];
     outcomes boolean[];
 BEGIN
     FOR round IN 1 .. test.short_or_long(16, 500) LOOP
@@ -53,8 +54,8 @@ BEGIN
         INSERT INTO "Pages" SELECT 9, 1 + pick(5) / 4, lft, lft + pick(4), 1 + pick(5) / 4 FROM pick(15) lft;
         CALL mistake('job', 'DELETE FROM "Pages"');
         INSERT INTO "Pages" VALUES (1, NULL, 0, 16, 0), (2, 1, 8, 12, 1);
-        confirmation := split_part((refusal(undo())).hint, 'run: ', 2);
-        EXECUTE coalesce(confirmation, 'SELECT');
+        confirmation := (refusal(undo())).offer;
+        EXECUTE CASE WHEN confirmation IS NULL THEN 'SELECT' ELSE undo(confirmation) END;
         PERFORM test.equal(confirmation IS NULL, (TABLE is_sound), array_agg(p)::text), test.equal(count(*), 3, 'nodes') FROM "Pages" p;
         outcomes := outcomes || (confirmation IS NULL);
     END LOOP;

@@ -14,21 +14,21 @@ SELECT audit_tables();
 ALTER TABLE members RENAME enabled TO active;
 
 CALL mistake('1', 'UPDATE members_1 SET agreed = false WHERE id = 1');
-SELECT test.fails(undo(skip => '{check of 1 consents}'), '55000', 'consent to bracket view public.pays');
+SELECT test.holds(detail ~ 'members \(agreed\): consent', detail) FROM refusal(undo('{1 consent}'));
 SELECT test.fails(format($$SELECT restore_row('members', '1', %L, before => true)$$, entry), '55000', 'bracket view')
 FROM audit_history('members', '1');
 
 CALL mistake('job', 'UPDATE members SET pay = 0');
 SELECT test.equal(state, NULL, 'a value needs no confirmation') FROM refusal(undo());
 CALL mistake('job', 'DELETE FROM members');
-SELECT split_part(hint, 'run: ', 2) FROM refusal(undo()) WHERE offer ~ 'check of 5 consents' \gexec
+SELECT undo(offer) FROM refusal(undo()) WHERE offer = '{5 consents}' \gexec
 SELECT test.equal((SELECT contributors FROM pays), 5);
 
 -- The hint about a consent that is not leakproof leads to such a generated column.
 CALL mistake('job', $$UPDATE guests SET settings = '{}'$$);
 UPDATE guests SET settings = '{"shares": 1}' WHERE id = 1;
 UPDATE guests SET settings = '{}' WHERE id = 1;
-SELECT test.equal(staying(undo('{guests.*}', '{check of 2 consents}')), '{guests 1}');
+SELECT test.equal(staying(undo('{partial, 2 consents}')), '{guests 1}');
 
 -- Another role's view cannot block the undo.
 CALL mistake('job', $$UPDATE guests SET settings = '{}'$$);

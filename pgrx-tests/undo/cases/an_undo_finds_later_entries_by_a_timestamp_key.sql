@@ -16,10 +16,10 @@ UPDATE shifts SET lead_name = 'Bob' WHERE at = '2030-01-01 08:00Z';
 DELETE FROM shifts WHERE at = '2030-01-02 08:00Z';
 SELECT community_core.erase_audit_record('shifts', '2030-01-02 08:00Z');
 
-SELECT community_core.undo_changes('shifts', context => 'edit', keep_later => '{shifts.lead_id, shifts.lead_name}');
+SELECT community_core.revert_changes('shifts', context => 'edit', confirm => '{partial}');
 SELECT test.equal((SELECT (lead_id, lead_name, room)::text FROM shifts), '(2,Bob,A)', 'both kept columns stay');
 
-SELECT community_core.undo_changes('tasks', context => 'clear');
+SELECT community_core.revert_changes('tasks', context => 'clear', confirm => '{partial}');
 SELECT test.equal(ARRAY(SELECT id FROM tasks), '{1}', 'the task of the erased shift is excluded');
 
 -- In this log, the entry of an UPDATE has the key only in record_id.

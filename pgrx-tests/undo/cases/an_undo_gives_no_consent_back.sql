@@ -16,14 +16,14 @@ BEGIN;
 UPDATE staff SET bio = 'rude' WHERE id = 1;
 UPDATE consents SET enabled = false, remark = 'rude' WHERE id = 1;
 COMMIT;
-SELECT test.fails(undo(), '55000', 'a person would consent.*check of 1 consents');
+SELECT test.fails(undo(), '55000', '1 consent');
 SELECT test.fails($$SELECT restore_row('consents', '1', '2', before => true)$$, '55000', 'a person would consent');
 SELECT test.equal(restore_row('staff', '1', '1', before => true) -> 'bio', 'null');
 SELECT test.equal(restore_row('consents', '1', '2', '{"enabled": false}', true) -> 'remark', 'null');
 DELETE FROM consents WHERE id = 2;
-SELECT test.fails(undo(), '55000', 'a person would consent');
+SELECT test.fails(undo(), '55000', '1 consent');
 INSERT INTO consents (user_id, enabled) VALUES (3, false);
-SELECT test.fails(undo(), '55000', 'a person would consent');
+SELECT test.fails(undo(), '55000', '1 consent');
 UPDATE consents SET enabled = true, remark = 'all' WHERE id IN (1, 4);
 SELECT undo() \gexec
 SELECT test.equal(array_agg(enabled ORDER BY id), '{f, t}', 'an undo may end a consent, or keep one') FROM consents WHERE id IN (1, 4);
@@ -32,5 +32,5 @@ INSERT INTO choices VALUES (1, 4, 9, true);
 DELETE FROM choices;
 SELECT undo() \gset
 INSERT INTO choices VALUES (1, 9, 4, true);
-SELECT test.fails(:'undo', '55000', 'a person would say yes');
+SELECT test.fails(:'undo', '55000', '1 consent|withdrawal of consent');
 SELECT test.equal(count(*), 0, 'matches') FROM matches;

@@ -8,7 +8,7 @@ SELECT audit_changes('members', exclude => '{password, api_token, bio}');
 UPDATE members SET email = 'eve', password = 'taken';
 SELECT undo() || $$; SELECT community_core.restore_row('members', '11', '1', before => true)$$ AS calls \gset
 \set said `psql -XAtqc :'calls' 2>&1`
-SELECT test.equal(regexp_count(:'said', 'members keep their present secrets[^\n]*: password, api_token\n'), 2, :'said');
+SELECT test.equal(regexp_count(:'said', 'members keep their present secrets[^\n]*: api_token, password\n'), 2, :'said');
 
 INSERT INTO members VALUES (13, 'cy');
 SELECT undo() || $$; SELECT community_core.restore_row('members', '11', '1', '{"password": "new", "api_token": null}')$$ AS calls \gset

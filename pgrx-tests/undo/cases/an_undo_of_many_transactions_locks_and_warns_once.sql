@@ -17,18 +17,18 @@ RESET community_core.audit_context;
 DELETE FROM users WHERE id < 3;
 
 BEGIN;
-SELECT test.equal(array_agg(DISTINCT key), '{3, 4, 5}', 'erased rows are not listed as deleted ones')
-FROM undo_changes('profiles', context => 'job', keep_later => '{profiles}');
+SELECT test.equal(array_agg(DISTINCT key), '{3, 4, 5}', 'the rows that are not erased')
+FROM revert_changes('profiles', context => 'job', confirm => '{partial}') WHERE outcome <> 'erased';
 SELECT test.equal(count(*), 0, 'advisory locks') FROM pg_locks WHERE pid = pg_backend_pid() AND locktype = 'advisory';
 ROLLBACK;
 
-\set said `psql -XAtqc "SELECT community_core.undo_changes('profiles', context => 'job')" 2>&1`
+\set said `psql -XAtqc "SELECT community_core.revert_changes('profiles', context => 'job', confirm => '{partial}')" 2>&1`
 SELECT test.equal(regexp_count(:'said', warning), 1, :'said')
-FROM unnest('{present secrets, as jsonb prints it, leaves out rows, 2 whose values were erased}'::text[]) warning;
+FROM unnest('{present secrets, as jsonb prints it, the revert is partial}'::text[]) warning;
 
 SELECT format('SET LOCAL community_core.audit_context = %L; DELETE FROM labels WHERE name = %1$L', name) FROM labels \gexec
 CREATE FUNCTION undo(context text) RETURNS text LANGUAGE sql
-RETURN format($$SELECT count(*) FROM community_core.undo_changes('labels', context => %L)$$, context);
+RETURN format($$SELECT count(*) FROM community_core.revert_changes('labels', context => %L)$$, context);
 CALL test.race(undo('a'), undo('b'), $$SELECT test.equal(pg_blocking_pids(pid), '{}', 'an unrelated undo does not wait') FROM test.other$$);
 CALL test.race(undo('c'), undo('c'));
 SELECT test.holds(error ~ 'has a row like a deleted one again', error) FROM test.other;

@@ -3,7 +3,7 @@
 -- Many kinds of transactions are undone: at once, after conflicting changes, and by an app role.
 SET search_path = public, community_core;
 CREATE TABLE topics (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, title text UNIQUE, replies int NOT NULL DEFAULT 0,
-                     secret text DEFAULT 'none', loud text GENERATED ALWAYS AS (upper(title)) STORED, due timestamptz,
+                     remark text DEFAULT 'none', loud text GENERATED ALWAYS AS (upper(title)) STORED, due timestamptz,
                      data jsonb NOT NULL DEFAULT 'null', updated_at timestamptz DEFAULT now());
 CREATE TABLE replies (id int PRIMARY KEY, topic bigint REFERENCES topics ON DELETE CASCADE, body text);
 CREATE TABLE likes (reply int REFERENCES replies ON DELETE CASCADE ON UPDATE CASCADE, who text, PRIMARY KEY (reply, who));
@@ -14,9 +14,10 @@ CREATE TABLE people (id int PRIMARY KEY);
 CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.updated_at := now(); RETURN NEW; END $$;
 CREATE TRIGGER touch BEFORE UPDATE ON topics FOR EACH ROW EXECUTE FUNCTION touch();
 SELECT create_counter('replies', 'topic', 'topics', 'replies'), declare_people('people');
-SELECT audit_changes('topics', exclude => '{secret}', erasable => true);
+SELECT audit_changes('topics', exclude => '{remark}', erasable => true);
 SELECT audit_changes(target) FROM unnest('{replies, likes, pins, keyless, people}'::regclass[]) target;
-INSERT INTO topics (title, secret) VALUES ('a', 'x'), ('b', 'y');
+SELECT audit_tables('{}', skip => '{views}', log => 'audit_log');
+INSERT INTO topics (title, remark) VALUES ('a', 'x'), ('b', 'y');
 INSERT INTO replies VALUES (1, 1, 'one'), (2, 1, 'two');
 INSERT INTO likes VALUES (1, 'ada'), (2, 'ada');
 INSERT INTO pins VALUES (1, 1);
@@ -33,7 +34,7 @@ SELECT test.equal(array_agg(concat_ws(' ', u.operation, table_name, key) ORDER B
                         'INSERT public.replies 1', 'INSERT public.replies 2', 'INSERT public.topics 1'], 'each row is listed')
 FROM audit_history('topics', '1') h, undo_transaction('topics', h.entry) u WHERE h.operation = 'DELETE';
 SELECT test.equal(concat, :'start', 'the topic is back with all that hung on it') FROM state;
-SELECT test.equal(secret, 'none', 'an excluded column has its default') FROM topics WHERE id = 1;
+SELECT test.equal(remark, 'none', 'an excluded column has its default') FROM topics WHERE id = 1;
 SELECT test.holds(context ~ '^undo of entry \d+$', 'the context names the entry') FROM audit_log ORDER BY id DESC LIMIT 1;
 SELECT latest() \gexec
 SELECT test.equal(count(*), 0, 'an undo can be undone') FROM replies;
@@ -55,7 +56,8 @@ SELECT test.fails(:'rename', '55000', 'row 2 of public.topics: column "title" ha
 UPDATE topics SET title = 'c', due = '2031-01-01' WHERE id = 2;
 SELECT test.fails(:'rename', '55000', 'column "due" has changed since');
 UPDATE topics SET due = '2030-01-01' WHERE id = 2;
-:rename;
+SELECT test.fails(:'rename', '55000', 'inexact public.topics');
+SELECT replace(replace(:'rename', 'undo_transaction', 'revert_changes'), ')', $$, confirm => '{inexact public.topics}')$$) \gexec
 SELECT test.equal(concat, :'start', 'the time that a trigger sets refuses nothing') FROM state;
 
 DELETE FROM pins;
@@ -73,24 +75,24 @@ SELECT latest() AS new_topic \gset
 INSERT INTO views VALUES (3);
 SELECT test.fails(:'new_topic', '55000', 'gained rows of public.views');
 DELETE FROM views;
-UPDATE topics SET secret = 'touched' WHERE id = 3;
+UPDATE topics SET remark = 'touched' WHERE id = 3;
 :new_topic;
 SELECT latest() AS deletion \gset
 INSERT INTO topics (title) VALUES ('new');
-SELECT test.fails(:'deletion', '23505', 'topics_title_key');
+SELECT test.fails(:'deletion', '23505', 'title');
 SELECT erase_audit_record('topics', '3');
 SELECT test.fails(:'deletion', '55000', 'row 3 of public.topics: its values were erased');
 UPDATE topics SET id = DEFAULT WHERE title = 'new';
 SELECT test.fails(latest(), '55000', 'GENERATED ALWAYS');
 INSERT INTO replies VALUES (3, 2, repeat('large', 300000));
 DELETE FROM replies WHERE id = 3;
-SELECT test.fails(latest(), '55000', 'stored as a hash.*write the values');
+SELECT test.fails(latest(), '55000', 'inexact public.replies');
 INSERT INTO keyless VALUES (1);
 SELECT test.fails(latest(), '55000', 'no recorded primary key');
 INSERT INTO people VALUES (1);
 SELECT test.fails(latest(), '55000', 'table of people');
 SELECT test.fails($$SELECT undo_transaction('pins', 'x')$$, '22023', 'has no entry');
-SELECT test.fails($$SELECT undo_transaction('pins', '1')$$, '22023', 'has no entry');
+SELECT test.fails($$SELECT undo_transaction('pins', '1')$$, '22023', 'did not change table');
 TRUNCATE pins;
 SELECT test.fails(latest(), '55000', 'TRUNCATE'), test.fails(:'unpin', '55000', 'TRUNCATE');
 DELETE FROM likes;
@@ -101,7 +103,7 @@ SELECT test.fails(latest(), '55000', 'switched');
 CREATE FUNCTION shout() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.body := NEW.body || '!'; RETURN NEW; END $$;
 CREATE TRIGGER shout BEFORE UPDATE ON replies FOR EACH ROW EXECUTE FUNCTION shout();
 UPDATE replies SET body = 'x' WHERE id = 1;
-SELECT test.fails(latest(), '55000', 'a trigger gave column "body" another value');
+SELECT test.fails(latest(), '55000', 'inexact public.replies.*DISABLE TRIGGER shout');
 DROP TRIGGER shout ON replies;
 
 -- The caller's rights and policies apply.
@@ -134,7 +136,7 @@ CREATE TABLE lists (id int PRIMARY KEY, items jsonb[]);
 SELECT audit_changes('lists');
 INSERT INTO lists VALUES (1, ARRAY['[1, 2]', '[3, 4]']::jsonb[]), (2, ARRAY['{"a": [1]}', '"b"']::jsonb[]), (3, NULL);
 DELETE FROM lists WHERE id = 1;
-SELECT test.fails(latest(), '55000', 'row 1 of public.lists: .*"items" from further dimensions');
+SELECT test.fails(latest(), '55000', 'inexact public.lists');
 DELETE FROM lists;
 SELECT latest() \gexec
 SELECT test.equal(items, ARRAY['{"a": [1]}', '"b"']::jsonb[], 'other arrays of documents return') FROM lists WHERE id = 2;

@@ -46,6 +46,7 @@ ROLLBACK;
 
 -- A column that was excluded for a while is still the same one.
 BEGIN;
+ALTER TABLE wallets DROP wide;
 SELECT audit_changes('wallets', exclude => '{label}');
 SELECT audit_changes('wallets', exclude => '{}');
 :deletion;

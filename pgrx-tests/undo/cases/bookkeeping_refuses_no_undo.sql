@@ -20,7 +20,7 @@ SELECT test.holds((price, stock, lock_version) = (30, 4, 5) AND "lastModifiedDat
 UPDATE items SET version = 1;
 SELECT undo() \gset
 UPDATE items SET version = 2;
-SELECT test.fails(:'undo', '55000', '"version" has changed since.*restore_row');
+SELECT test.fails(:'undo', '55000', '"version" has changed since.*revert_changes');
 SELECT test.equal(restore_row('items', '1', '1') ->> 'version', '0', 'without a trigger, a version is data');
 UPDATE items SET price_updated_at = '2020-01-01';
 SELECT undo() \gset

@@ -9,20 +9,10 @@ SELECT audit_tables();
 
 CALL mistake('job', $$UPDATE prices SET amount = amount * 11, currency = 'SEK'$$);
 UPDATE prices SET amount = 99 WHERE id = 1;
-SELECT undo('{prices.amount, prices.currency}') AS undo, revert('prices', '{partial}') AS revert \gset
-\set said `psql -XAtq -c BEGIN -c :'undo' -c ROLLBACK 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING:  column "currency".*HINT:[^\n]*revert_changes', :'said');
+SELECT revert('prices', '{partial}') AS revert \gset
 \set said `psql -XAtq -c :'revert' 2>&1`
-SELECT test.holds(:'said' !~ 'was not undone' AND :'said' ~ 'WARNING:  the revert is partial', :'said');
+SELECT test.holds(:'said' ~ 'WARNING:  the revert is partial', :'said');
 SELECT test.equal(array_agg(prices::text ORDER BY id), '{"(1,99,EUR)", "(2,20,EUR)"}') FROM prices;
-
-CALL mistake('job', 'INSERT INTO prices VALUES (3), (4)');
-DELETE FROM prices WHERE id = 3;
-SELECT undo('{prices}') AS undo, revert('prices') AS revert \gset
-\set said `psql -XAtq -c BEGIN -c :'undo' -c ROLLBACK 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING:  the undo is partial.*HINT:[^\n]*revert_changes', :'said');
-\set said `psql -XAtq -c :'revert' 2>&1`
-SELECT test.holds(:'said' ~ 'already reverted' AND :'said' !~ 'WARNING', :'said');
 
 -- Page 3 ends outside its parent.
 CALL mistake('job', 'DELETE FROM pages WHERE id = 2');
@@ -39,14 +29,14 @@ UPDATE pages SET lft = 2 WHERE id = 3;
 SELECT test.fails(revert('pages'), '55000', 'tree public.pages');
 SELECT test.equal(lines(revert('pages', '{tree public.pages}')), 'pages 2 reverted');
 
--- A trigger recomputes the search vector. Only a restored oid that is not NULL warns.
+-- A trigger recomputes the search vector. Only the oid of a missing large object needs a confirmation.
 CREATE FUNCTION index_title() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.words := to_tsvector('simple', coalesce(NEW.title, 'none')); RETURN NEW; END $$;
 CREATE TRIGGER index_title BEFORE UPDATE ON pages FOR EACH ROW EXECUTE FUNCTION index_title();
 CALL mistake('job', $$UPDATE pages SET title = 'a', body = 77 WHERE id = 1$$);
 SELECT undo() AS undo \gset
 \set said `psql -XAtq -c BEGIN -c :'undo' -c ROLLBACK 2>&1`
-SELECT test.holds(:'said' ~ 'UPDATE' AND :'said' !~ 'WARNING', :'said');
+SELECT test.holds(:'said' ~ 'reverted' AND :'said' !~ 'WARNING', :'said');
 CALL mistake('job', 'UPDATE pages SET body = 78 WHERE id = 1');
-SELECT undo() AS undo \gset
-\set said `psql -XAtq -c :'undo' 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING:  column "body"[^\n]*large object', :'said');
+SELECT test.holds(detail ~ '^inexact public.pages: column "body".*large object', detail) FROM refusal(undo());
+SELECT lo_create(77);
+SELECT test.equal(lines(undo()), 'pages 1 {body} reverted');

@@ -23,7 +23,7 @@ SELECT test.holds(:'said' !~ 'WARNING|still referenced' AND :'said' ~ 'reverted'
 SELECT test.fails(format($$SELECT set_option('public_audit.audit_log', 'ignore_references', %L)$$, list), '22023')
 FROM unnest('{activities.item_id, public.activities.none, authenticated, "a b"}'::text[]) list;
 
--- A preview warns with the error of the real call. Restoring an ordinary NULL raises no warning.
+-- A preview warns with the error of the real call.
 INSERT INTO tools VALUES (3, 'saw');
 CALL mistake('job', 'DELETE FROM tools WHERE id = 3');
 SELECT revert('tools', dry_run => true) AS preview, revert('tools', '{partial}') AS revert \gset
@@ -34,8 +34,3 @@ SELECT test.holds(:'failed' ~ '^ERROR:  none of the remaining'), test.equal(:'wa
 SELECT revert_changes('tools', context => 'later');
 \set said `psql -XAtq -c :'preview' 2>&1`
 SELECT test.holds(:'said' !~ 'WARNING' AND :'said' ~ 'reverted', :'said');
-
--- It does in a column that has JSON's null.
-UPDATE tools SET settings = 'null' WHERE id = 1;
-\set said `psql -XAtq -c :'preview' 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING: [^\n]*JSON''s null', :'said');

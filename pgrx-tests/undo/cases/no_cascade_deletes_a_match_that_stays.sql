@@ -12,10 +12,6 @@ SELECT create_mutual_choice('cards', '{evening}', 'chooser', 'target', 'yes', 'm
 CALL mistake('0', 'INSERT INTO evenings VALUES (1), (2); INSERT INTO cards VALUES (1, 3, 7, true), (1, 7, 3, true)');
 INSERT INTO messages SELECT 1, id FROM matches;
 
-SELECT test.fails(undo(), '55000', 'rows of public.matches');
-BEGIN;
-SELECT test.holds('evenings 1' = ANY (staying(undo('{evenings.*}')))), test.equal((SELECT count(*) FROM messages), 1, 'messages after undo_changes');
-ROLLBACK;
 SELECT test.holds(lines ~ 'evenings 1 still referenced; evenings 2 reverted; matches 1 consent', lines) FROM lines(revert('evenings', '{partial}'));
 SELECT test.equal(count(*), 1, 'messages after the revert') FROM messages;
 

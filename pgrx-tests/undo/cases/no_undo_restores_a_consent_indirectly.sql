@@ -40,7 +40,7 @@ CALL mistake('job', $$UPDATE users SET shares = false, name = 'x' WHERE id <= 3$
 CALL later('job', 'UPDATE users SET suspended = true WHERE id <= 2');
 CALL later('1', 'UPDATE users SET shares = true WHERE id = 1');
 CALL later('1', 'UPDATE users SET shares = false WHERE id = 1');
-SELECT test.equal(offer, 'Arguments {"keep_later":["users.*"],"skip":[]}') FROM refusal(undo());
+SELECT test.equal(offer, '{1 consent, partial}') FROM refusal(undo());
 SELECT test.fails(revert('users', '{partial}'), '55000', '1 consent');
 SELECT test.equal(lines(revert('users', '{partial, 1 consent}')),
     'users 1 {name} partly reverted; users 1 {shares} consent by 1; users 2 {name,shares} reverted; users 3 {name,shares} reverted');

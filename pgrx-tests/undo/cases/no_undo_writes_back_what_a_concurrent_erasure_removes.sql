@@ -37,7 +37,7 @@ BEGIN
                 CALL test.race('SELECT', call);
                 PERFORM test.dblink_exec('other', 'COMMIT');
         END CASE;
-        PERFORM test.holds(error ~ 'erased|could not serialize', format('%s gives %s', call, error)) FROM test.other;
+        PERFORM test.holds(error ~ 'erased|could not serialize|must be confirmed', format('%s gives %s', call, error)) FROM test.other;
 
         PERFORM lines(revert('members', '{partial}'));
         PERFORM test.equal(phone, CASE WHEN id <> erased THEN 'phone ' || id || '.' END, call) FROM members WHERE id >= 3 * round;

@@ -18,18 +18,17 @@ SELECT undo() AS by_erased_entry \gset
 DELETE FROM posts WHERE id = 1;
 UPDATE replies SET body = 'wrong' WHERE id > 3;
 COMMIT;
-SELECT undo() \gset
+SELECT confirmed('partial') \gset
 DELETE FROM users WHERE id = 1;
 SELECT test.fails(:'by_erased_entry', '55000', 'erased');
-\set said `psql -XAtqc :'undo' 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING[^\n]*2 whose values were erased, and 3 that refer', :'said');
+SELECT test.equal(count(*), 5, 'rows that are erased, or reference an erased one') FROM (:confirmed) AS lines WHERE outcome = 'erased';
 SELECT test.equal(string_agg(body, ''), 'e', 'only the rows that need nothing of hers return') FROM replies;
 BEGIN;
 UPDATE posts SET body = 'wrong' WHERE id = 4;
 UPDATE posts SET body = 'wrong' WHERE id = 2;
 COMMIT;
 SELECT erase_audit_record('posts', '4');
-SELECT test.fails(undo(), '55000', 'row 4 .* still exists');
+SELECT test.fails(undo(), '55000', 'row 4 .* erased');
 
 CREATE TABLE links (post int REFERENCES posts, tag text, spot point);
 SELECT audit_changes('links');
@@ -42,7 +41,7 @@ SELECT test.fails(:'undo', '55000', 'a row like a deleted one');
 DELETE FROM links;
 CREATE FUNCTION discard() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
 CREATE TRIGGER discard BEFORE INSERT ON links FOR EACH ROW EXECUTE FUNCTION discard();
-SELECT test.fails(undo(), '55000', 'a trigger changed or removed');
+SELECT test.fails(undo(), '55000', 'inexact public.links.*DISABLE TRIGGER discard');
 
 CREATE TABLE files (id int PRIMARY KEY, body text, data jsonb);
 SELECT audit_changes('files');

@@ -26,8 +26,8 @@ SELECT restore_row('pages', '1', '3', '{"price": "7.5", "due": "2030-01-01", "pa
 SELECT test.holds((name, price, due, password) = ('three', 7.5, '2030-01-01', 'z'), 'overrides read as in SQL') FROM pages WHERE id = 1;
 
 DELETE FROM pages WHERE id = 1;
-SELECT test.fails(undo(), '55000', 'hash.*restore_row'), test.fails($$SELECT restore_row('pages', '1', '1')$$, '55000', 'hash.*overrides');
-SELECT restore_row('pages', '1', '1', jsonb_build_object('body', repeat('again', 200001)));
+SELECT test.fails(undo(), '55000', 'inexact public.pages'), test.fails($$SELECT restore_row('pages', '1', '1')$$, '55000', 'hash.*overrides');
+SELECT restore_row('pages', '1', '1', jsonb_build_object('body', repeat('again', 200001), 'hidden', true));
 SELECT test.holds((name, hidden, lock_version, length(password), notes) = ('two', true, 6, 20, 0), 'a missing row is filled') FROM pages WHERE id = 1;
 SELECT test.fails(format($$SELECT restore_row('pages', '1', %s)$$, arguments), state, pattern) FROM (VALUES
     ($$'2'$$, '22023', 'has no entry'), ($$last_entry(), before => true$$, '22023', 'did not exist'), ($$'1', '[]'$$, '22023', 'JSON object'),

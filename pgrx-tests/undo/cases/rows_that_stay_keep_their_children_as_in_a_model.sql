@@ -1,7 +1,7 @@
 -- modules: none
--- Imports or deletes a random hierarchy in two transactions, changes some rows, and undoes the
--- request with `nodes.*`. The model follows `parent` from the changed rows.
-\ir ../offers.sql
+-- Imports or deletes a random hierarchy in two transactions, changes some rows, and reverts the
+-- request. The model follows `parent` from the changed rows.
+\ir ../reverting.sql
 CREATE TABLE nodes (id int PRIMARY KEY, parent int REFERENCES nodes, code int UNIQUE);
 SELECT audit_tables();
 CREATE TABLE original (LIKE nodes, is_touched boolean);
@@ -32,12 +32,14 @@ BEGIN
             wanted := ARRAY(SELECT nodes FROM nodes WHERE id > 100 OR id IN (SELECT model(true)) ORDER BY 1);
         ELSE
             CALL mistake('job', 'DELETE FROM nodes WHERE id >= 7', 'DELETE FROM nodes');
-            INSERT INTO nodes SELECT id + 100 * pick(2), NULL, code FROM original WHERE is_touched;
+            -- A new row takes the code, or the key with another code.
+            INSERT INTO nodes SELECT id + 100 * (id % 2), NULL, code + 200 * (1 - id % 2) FROM original WHERE is_touched;
             wanted := ARRAY(SELECT nodes FROM nodes
                             UNION ALL SELECT (id, parent, code)::nodes FROM original WHERE id NOT IN (SELECT model(false)) ORDER BY 1);
         END IF;
         COMMIT;
-        PERFORM test.equal(staying(undo('{nodes.*}')), ARRAY(SELECT 'nodes ' || id::text COLLATE "C" FROM model(is_import) id ORDER BY 1));
+        PERFORM test.equal(staying(revert('public_audit.audit_log', dry_run => true)), ARRAY(SELECT 'nodes ' || id::text COLLATE "C" FROM model(is_import) id ORDER BY 1));
+        PERFORM refusal(undo('{partial}'));
         PERFORM test.equal(ARRAY(SELECT nodes FROM nodes ORDER BY 1), wanted, 'round ' || round);
     END LOOP;
 END $$;

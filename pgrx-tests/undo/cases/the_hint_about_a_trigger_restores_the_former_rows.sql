@@ -32,7 +32,7 @@ SELECT audit_tables();
 CREATE FUNCTION hinted(said text, call text) RETURNS text LANGUAGE sql
 RETURN 'SET ROLE authenticated; ' || replace(substring(said FROM 'BEGIN;.*?COMMIT;'), '<the call>', call);
 
--- A trigger that sets only updated_at raises no warning.
+-- A trigger that sets only updated_at needs no confirmation.
 CALL mistake('0', $$UPDATE bills SET note = 'wrong'$$);
 SELECT revert('bills') AS revert \gset
 \set said `psql -XAtq -c :'revert' 2>&1`
@@ -40,15 +40,14 @@ SELECT test.holds(:'said' ~ 'reverted' AND :'said' !~ 'WARNING', :'said');
 
 -- The mistake leaves paid_at as it is, or clears it.
 CALL mistake('0', $$UPDATE bills SET status = 'open'$$);
-SELECT revert('bills', dry_run => true) AS preview, revert('bills') AS revert \gset
-\set said `psql -XAtq -c :'preview' 2>&1`
-SELECT test.holds(:'said' ~ '^WARNING:  column "paid_at" of public.bills', :'said'), hinted(:'said', :'revert') AS hint \gset
+SELECT test.holds(detail ~ '^inexact public.bills: column "paid_at"', detail), hinted(hint, revert('bills')) AS hint FROM refusal(revert('bills')) \gset
 \set said `psql -XAtq -c :'hint' 2>&1`
 SELECT test.holds(:'said' !~ 'WARNING|ERROR' AND (status, paid_at) = ('paid', '2021-06-15'), :'said') FROM bills;
 CALL mistake('0', $$UPDATE bills SET status = 'open', paid_at = NULL$$);
-SELECT undo() AS undo \gset
-\set said `psql -XAtq -c :'undo' 2>&1`
-SELECT test.holds(:'said' ~ '^WARNING:  column "paid_at" of public.bills', :'said');
+SELECT test.equal(offer, '{inexact public.bills}') FROM refusal(undo());
+SELECT format($$SELECT restore_row('bills', '1', %L, %%L, true)$$, entry) AS restore FROM audit_feed('bills') LIMIT 1 \gset
+SELECT test.fails(format(:'restore', '{}'), '55000', 'column "paid_at" should have');
+SELECT format(:'restore', '{"paid_at": null}') \gexec
 
 INSERT INTO albums VALUES (1);
 INSERT INTO photos VALUES (1, 1), (2, 1);

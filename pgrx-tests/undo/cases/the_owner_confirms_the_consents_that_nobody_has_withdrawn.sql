@@ -12,33 +12,32 @@ GRANT SELECT ON public_audit.audit_log TO authenticated;
 GRANT ALL ON members TO authenticated;
 
 CALL mistake('job', 'UPDATE members SET active = false WHERE id < 3', 'UPDATE members SET active = false');
-SELECT test.equal(offer, 'Confirmation {"keep_later":[],"skip":["check of 6 consents"]}', 'a wrong count is replaced'),
-       test.holds(detail ~ 'withdrawal that changed nothing, nor who acted' AND detail !~ 'Arguments', detail)
-FROM refusal(undo(skip => '{check of 4 consents}'));
-SELECT test.fails(undo(skip => '{check of all consents}'), '42P01');
+SELECT test.equal(offer, '{6 consents}', 'a wrong count is replaced'),
+       test.holds(detail ~ 'withdrawal that changed nothing, nor who acted', detail)
+FROM refusal(undo('{4 consents}'));
+SELECT test.fails(undo('{all consents}'), '22023');
 SET ROLE authenticated;
-SELECT test.equal(ARRAY[state, detail], '{55000, ""}', 'another role gets no offer') FROM refusal(undo(skip => '{check of 6 consents}'));
+SELECT test.equal(ARRAY[state, detail], '{55000, ""}', 'another role gets no offer') FROM refusal(undo('{6 consents}'));
 SELECT test.fails(undo(), '55000', 'Ask the owner of public.members');
 RESET ROLE;
-SELECT split_part(hint, 'run: ', 2) AS undo FROM refusal(undo()) \gset
+SELECT undo(offer) AS undo FROM refusal(undo()) \gset
 \set said `psql -XAtqc :'undo' 2>&1`
 SELECT test.holds(bool_and(active) AND :'said' !~ 'WARNING', :'said') FROM members;
 
 -- A member changes her answer twice, and commits while the undo waits for her row.
 CALL mistake('job', 'UPDATE members SET active = false');
 CALL test.race('UPDATE members SET agreed = false WHERE id = 1; UPDATE members SET agreed = true WHERE id = 1',
-               format('SELECT count(*) FROM (%s) r', undo(skip => '{check of 6 consents}')));
-SELECT test.holds(error ~ 'row 1: the person''s consent or choice has changed since', error) FROM test.other;
-SELECT test.equal(offer, 'Arguments {"keep_later":["members.*"],"skip":[]}') FROM refusal(undo(skip => '{check of 6 consents}'));
+               format('SELECT count(*) FROM (%s) r', undo('{6 consents}')));
+SELECT test.holds(error ~ 'must be confirmed with .*5 consents.*partial', error) FROM test.other;
+SELECT test.equal(offer, '{5 consents, partial}') FROM refusal(undo('{6 consents}'));
 
 -- A suspended member withdraws, and then an active one.
 CALL mistake('102', 'UPDATE members SET agreed = false WHERE id = 2');
-SELECT undo(skip => '{check of 9 consents}') \gset
-\set said `psql -XAtqc :'undo' 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING: +the undo reverts a person''s own change' AND agreed, :'said') FROM members WHERE id = 2;
+SELECT test.holds(detail ~ 'members \(agreed\): consent' AND NOT agreed, detail) FROM refusal(undo('{partial}')), members WHERE id = 2;
+UPDATE members SET agreed = true;
 UPDATE members SET active = true;
 CALL mistake('102', 'UPDATE members SET agreed = false WHERE id = 2');
-SELECT test.equal(ARRAY[state, detail], '{55000, ""}', 'an own withdrawal gets no offer') FROM refusal(undo(skip => '{check of 1 consents}'));
+SELECT test.holds(state = '55000' AND offer IS NULL, 'an own withdrawal gets no offer') FROM refusal(undo('{1 consent}'));
 
 \ir ../consent_model.sql
 SELECT setseed(0.5);

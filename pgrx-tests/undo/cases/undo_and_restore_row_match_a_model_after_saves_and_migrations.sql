@@ -16,6 +16,7 @@ DECLARE
     remember CONSTANT text := 'INSERT INTO versions SELECT last_entry(), * FROM items WHERE id = $1';
     item int;
     mistake text;
+    confirmed text;
     change text;
     live jsonb;
     version record;
@@ -26,6 +27,7 @@ BEGIN
                 ELSE format(save, 'items', format('price = %s, name%s = %L', pick(99), round - 1, pick(9)), item) END;
         EXECUTE remember USING item;
         mistake := undo();
+        confirmed := confirmed('inexact public.items');
         COMMIT;
         FOR item IN SELECT id FROM items ORDER BY id LOOP
             CONTINUE WHEN pick(2) = 1;
@@ -39,7 +41,13 @@ BEGIN
             ELSE 'ALTER TABLE %1$s DROP IF EXISTS extra%3$s' END;
         EXECUTE (SELECT string_agg(format(change, target, round, round - 1), ';') FROM unnest('{items, model, versions}'::text[]) target);
         COMMIT;
-        EXECUTE mistake;
+        -- Only a deleted row that has lost the value of a dropped column needs a confirmation.
+        BEGIN
+            EXECUTE mistake;
+        EXCEPTION WHEN object_not_in_prerequisite_state THEN
+            PERFORM test.holds(change ~ 'DROP IF EXISTS', SQLERRM);
+            EXECUTE confirmed;
+        END;
         COMMIT;
         PERFORM test.equal(ARRAY(SELECT data(i) FROM items i ORDER BY id), ARRAY(SELECT data(m) FROM model m ORDER BY id), 'undo ' || round);
 

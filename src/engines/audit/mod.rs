@@ -81,6 +81,7 @@ pub use operation::Operation;
 pub use reading::{entry, image, key, layout, scope};
 pub use recording::{images, is_on as is_recorded, mapping::is_string};
 pub use source::Source;
+pub use tables::stopped::is_marked as is_skipped;
 
 use crate::error::{self, required};
 use crate::pg::arguments::{Regclass, Texts};

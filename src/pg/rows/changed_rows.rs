@@ -131,7 +131,7 @@ impl ChangedRow<'_> {
 
     /// Returns the columns at the indexes `places` as a `jsonb` object, as `to_jsonb` would, and
     /// its size in bytes. `places` must be in the order of `jsonb` keys. `replace` can override a
-    /// value.
+    /// value. The object's empty key lists the columns that have JSON's null, if there are any.
     pub fn image(
         &self,
         side: RowSide,
@@ -145,6 +145,7 @@ impl ChangedRow<'_> {
             let slot = self.slots[side as usize];
             let descriptor = PgTupleDesc::from_pg_unchecked((*slot).tts_tupleDescriptor);
             let mut members = Vec::with_capacity(places.len());
+            let mut json_nulls = Vec::new();
             for &place in places {
                 let column = self.columns[place];
                 let Some(attribute) = descriptor.get(column.number as usize - 1) else {
@@ -154,10 +155,17 @@ impl ChangedRow<'_> {
                     Some(other) => json_value(Some(other), pg_sys::JSONBOID),
                     None => json_value(self.value(side, place), column.type_oid),
                 };
-                members.push((
-                    CStr::from_ptr(attribute.attname.data.as_ptr()).to_bytes(),
-                    value,
-                ));
+                let name = CStr::from_ptr(attribute.attname.data.as_ptr()).to_bytes();
+                if matches!(value, JsonbElement::Null) && self.value(side, place).is_some() {
+                    json_nulls.push((name, value));
+                }
+                members.push((name, value));
+            }
+
+            let mark;
+            if !json_nulls.is_empty() {
+                mark = jsonb_format::object(&json_nulls);
+                members.insert(0, (b"", JsonbElement::Container(&mark)));
             }
 
             let image = jsonb_format::object(&members);

@@ -48,6 +48,14 @@ impl StoredJsonb {
         StoredJsonb(jsonb_format::object(&members))
     }
 
+    /// Removes the member of an object whose key is empty.
+    pub fn without_empty_key(self) -> StoredJsonb {
+        match &jsonb_format::members(&self.0)[..] {
+            [([], _), others @ ..] => StoredJsonb(jsonb_format::object(others)),
+            _ => self,
+        }
+    }
+
     /// # Safety
     /// The value is a `jsonb`.
     pub(in crate::pg) unsafe fn copy(value: pg_sys::Datum) -> StoredJsonb {

@@ -6,24 +6,25 @@
 //! a constraint often has no index either.
 
 use super::AssumedKeys;
-use super::columns::AssumedReference;
+use crate::engines::audit::entry::EntryOrigin;
 use crate::engines::audit::layout::EntryLayout;
 use crate::engines::audit::scope::ListedTable;
 use crate::engines::audit::spec::Recording;
 use crate::engines::audit::{Operation, has_pseudonym};
 use crate::pg::catalog::constraints;
 use crate::pg::query::Snapshot;
-use crate::undo::checking::staying::StayingRows;
-use crate::undo::planning::plan;
-use crate::undo::planning::stay::{Stay, StayCause, StayReason};
-use crate::undo::planning::target::{ParentKey, UndoRowId, UndoTarget};
+use crate::undo::model::assumed_reference::AssumedReference;
+use crate::undo::model::packed_row::PackedRow;
+use crate::undo::model::plan::UndoPlan;
+use crate::undo::model::stay::{Stay, StayCause, StayReason};
+use crate::undo::model::target::{ParentKey, UndoRowId, UndoTarget};
 use crate::undo::reading::entries::{self, LogPosition, UndoEntry};
-use crate::undo::reading::packed_row::PackedRow;
-use crate::undo::revert::overview::RequestOverview;
-use crate::undo::writing::writer::UndoWriter;
 use pgrx::pg_sys::Oid;
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
+
+/// Returns the number of newer transactions in the request, if an entry belongs to it.
+type PositionOf<'a> = &'a dyn Fn(&EntryOrigin) -> Option<usize>;
 
 #[derive(Default)]
 pub struct Evidence {
@@ -54,15 +55,14 @@ struct LoggedChild {
 impl Evidence {
     /// Also tells the request's keys which parents were deleted. Call this before the revert's first
     /// write, so that the rows which its own triggers write do not count.
-    pub fn find(layout: &EntryLayout, overview: &RequestOverview) -> Evidence {
-        let keys = &overview.assumed;
+    pub fn find(layout: &EntryLayout, keys: &AssumedKeys, position_of: PositionOf) -> Evidence {
         let mut evidence = Evidence::default();
         if let Some(start) = keys.start {
             // Only the latest snapshot shows what others have committed while the call waited.
             Snapshot::Latest.run(|| {
-                evidence.find_children(keys, layout, start, overview);
+                evidence.find_children(keys, layout, start, position_of);
                 keys.deleted
-                    .get_or_init(|| Self::deleted_parents(keys, layout, start, overview));
+                    .get_or_init(|| Self::deleted_parents(keys, layout, start, position_of));
             });
         }
         evidence
@@ -73,7 +73,7 @@ impl Evidence {
         keys: &AssumedKeys,
         layout: &EntryLayout,
         start: LogPosition,
-        overview: &RequestOverview,
+        position_of: PositionOf,
     ) {
         for reference in &keys.incoming {
             self.children.push(LoggedChildren {
@@ -87,7 +87,7 @@ impl Evidence {
         let mut tables = keys.tables.clone();
         tables.retain(|table| keys.incoming.iter().any(|one| one.table == table.oid));
         entries::each_since(layout, &tables, start, None, &mut |table, entry| {
-            let position = overview.position_of(&entry.origin).unwrap_or(0);
+            let position = position_of(&entry.origin).unwrap_or(0);
             let all = self.children.iter_mut();
             for children in all.filter(|one| one.reference.table == table.oid) {
                 children.add(&entry, position, &keys.inserted);
@@ -109,7 +109,7 @@ impl Evidence {
         keys: &AssumedKeys,
         layout: &EntryLayout,
         start: LogPosition,
-        overview: &RequestOverview,
+        position_of: PositionOf,
     ) -> HashSet<(Oid, String)> {
         let mut tables = keys.tables.clone();
         tables.retain(|table| keys.needed_parents.contains(&table.oid));
@@ -123,7 +123,7 @@ impl Evidence {
             let in_image = entry
                 .old
                 .and_then(|old| old.key_text(&key_columns[&table.oid]));
-            if overview.position_of(&entry.origin).is_none() {
+            if position_of(&entry.origin).is_none() {
                 deleted.extend(in_image.or(entry.key).map(|key| (table.oid, key)));
             }
         };
@@ -131,18 +131,18 @@ impl Evidence {
         deleted
     }
 
-    /// Returns the rows that `writer` must not delete, because other rows still reference them.
+    /// Returns the rows that `plan` must not delete, because other rows still reference them.
     /// `position` is the number of newer transactions in the request.
     pub fn referenced_rows(
         &self,
-        writer: &UndoWriter,
+        plan: &UndoPlan,
         position: usize,
-        staying: &StayingRows,
+        is_staying: &dyn Fn(&UndoRowId) -> bool,
     ) -> Vec<(UndoRowId, Stay)> {
         let mut found = HashMap::<ParentKey, (Vec<_>, Vec<_>)>::new();
         for children in self.children.iter().filter(|one| !one.by_parent.is_empty()) {
             let reference = &children.reference;
-            for (parent, row) in children.remaining(writer, position, staying) {
+            for (parent, row) in children.remaining(plan, position, is_staying) {
                 let (causes, references) = found.entry(parent.clone()).or_default();
                 causes.push(StayCause {
                     table: reference.table,
@@ -185,10 +185,7 @@ impl LoggedChildren {
             return;
         }
 
-        let logged_key = entry
-            .key
-            .as_ref()
-            .map(|id| plan::key_of_id(&self.table, id));
+        let logged_key = entry.key.as_ref().map(|id| self.table.key_of_id(id));
         let row = logged_key
             .unwrap_or_default()
             .with(entry.new.as_ref().unwrap_or(&PackedRow::default()));
@@ -246,18 +243,18 @@ impl LoggedChildren {
         }
     }
 
-    /// Returns each row that `writer` would delete with each child that would still reference it.
+    /// Returns each row that `plan` would delete with each child that would still reference it.
     fn remaining(
         &self,
-        writer: &UndoWriter,
+        plan: &UndoPlan,
         position: usize,
-        staying: &StayingRows,
+        is_staying: &dyn Fn(&UndoRowId) -> bool,
     ) -> Vec<(&ParentKey, &PackedRow)> {
         let table = self.reference.table;
         let mut parents = Vec::new();
         let mut moved = HashSet::new();
-        for write in &writer.writes {
-            let target = &writer.targets[write.table];
+        for write in &plan.writes {
+            let target = &plan.targets[write.table];
             if write.operation == Operation::Delete {
                 let parent = (target.table.oid, target.key_of(&write.expected));
                 parents.extend(self.by_parent.get_key_value(&parent));
@@ -274,7 +271,7 @@ impl LoggedChildren {
                 // post in a later one. The revert then reaches the post first. The comment does not
                 // keep the post, because a later step removes it, unless it has to stay.
                 let is_removed_later = child.position > position
-                    && !staying.has_row(&UndoRowId {
+                    && !is_staying(&UndoRowId {
                         table,
                         key: key.clone(),
                     });

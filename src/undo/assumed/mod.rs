@@ -3,8 +3,8 @@
 //! An import inserts `posts`, and a reader comments on one through `comments.target_type` and
 //! `target_id`. PostgreSQL would let the revert delete that post. So the revert *assumes* a key:
 //!
-//! 1. [`columns`] recognizes such columns by their names, or by what `declared` finds.
-//! 2. While the revert reads the request, [`AssumedKeys`] adds a [`key`] for each table that the
+//! 1. [`ReferenceFinder`] recognizes such columns by their names, or by a declaration.
+//! 2. While the revert reads the request, [`AssumedKeys`] adds a key for each table that the
 //!    request's rows reference. The usual checks then decide `parent missing` and
 //!    `stays with parent`, as for a real key.
 //! 3. A name proves nothing: an old `wordpress_post_id` can equal the id of a new post. So
@@ -13,26 +13,24 @@
 //!
 //! A wrong guess can only make a row or a value stay as it is, and a warning then reports it.
 
-pub mod columns;
-mod declared;
 pub mod evidence;
-pub mod key;
 
-use super::outcome::UndoneRow;
-use super::planning::target::ParentKey;
-use super::planning::write::{UndoWrite, by_table};
+use super::model::assumed_key::{AssumedKey, DeletedParents};
+use super::model::assumed_reference::{AssumedReference, ReferenceFinder};
+use super::model::catalog::Catalog;
+use super::model::findings::Warnings;
+use super::model::foreign_key::TargetForeignKey;
+use super::model::outcome::UndoneRow;
+use super::model::plan::UndoPlan;
+use super::model::target::ParentKey;
+use super::model::write::{UndoWrite, by_table};
+use super::planning::transaction::Undo;
 use super::reading::entries::LogPosition;
-use super::transaction::Undo;
-use super::warnings::SentWarnings;
-use super::writing::constraints::TargetForeignKey;
-use super::writing::writer::UndoWriter;
 use crate::engines::audit::scope::ListedTable;
 use crate::engines::audit::{IGNORE_REFERENCES, Operation, name_list, table_name};
 use crate::error::undo as errors;
 use crate::pg::catalog::constraints::ForeignKey;
 use crate::pg::catalog::quote_ident;
-use columns::{AssumedReference, ReferenceFinder};
-use key::{AssumedKey, DeletedParents};
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::rc::Rc;
@@ -71,17 +69,16 @@ impl AssumedKeys {
         }
     }
 
-    /// Adds the planned writes of one of the request's transactions, and extends
-    /// `writer.assumed_keys` by the keys that they use.
-    pub fn add(&mut self, undo: &Undo, writer: &mut UndoWriter) {
+    /// Adds the planned writes of one of the request's transactions.
+    pub fn add(&mut self, undo: &Undo, plan: &UndoPlan) {
         self.start = Some(
             self.start
                 .map_or(undo.start, |known| known.earliest(undo.start)),
         );
 
-        for (index, writes) in by_table(&writer.writes) {
-            let target = &writer.targets[index];
-            for reference in self.references_of(target.table.oid, writer) {
+        for (index, writes) in by_table(&plan.writes) {
+            let target = &plan.targets[index];
+            for reference in self.references_of(target.table.oid, &plan.catalog) {
                 self.add_keys(&reference, writes);
             }
 
@@ -89,29 +86,26 @@ impl AssumedKeys {
                 .iter()
                 .filter(|one| one.operation == Operation::Delete)
                 .peekable();
-            if deletes.peek().is_some() && self.add_inserted_table(target.table.oid, writer) {
+            if deletes.peek().is_some() && self.add_inserted_table(target.table.oid, &plan.catalog)
+            {
                 let rows = deletes.map(|write| (target.table.oid, target.key_of(write.row())));
                 self.inserted.extend(rows);
             }
         }
-
-        if writer.assumed_keys.len() < self.keys.len() {
-            writer.assumed_keys = self.foreign_keys(&writer.set_null);
-        }
     }
 
-    pub fn references_of(&mut self, table: Oid, writer: &UndoWriter) -> Vec<Rc<AssumedReference>> {
+    pub fn references_of(&mut self, table: Oid, catalog: &Catalog) -> Vec<Rc<AssumedReference>> {
         let Some(listed) = self.tables.iter().find(|one| one.oid == table) else {
             return Vec::new();
         };
         let constrained_to = |name: &String| {
-            let mut keys = writer.keys.iter();
+            let mut keys = catalog.keys.iter();
             keys.find(|key| {
                 key.child_columns.contains(name) && listed.includes(key.constraint.table)
             })
             .map(|key| key.constraint.referenced)
         };
-        self.finder.of(listed, &constrained_to, &writer.derived)
+        self.finder.of(listed, &constrained_to, &catalog.derived)
     }
 
     /// Adds a key for each table that `reference` has as its parent before or after the `writes`.
@@ -154,14 +148,14 @@ impl AssumedKeys {
     }
 
     /// Adds the references that can lead to `table`. Returns whether there is any.
-    fn add_inserted_table(&mut self, table: Oid, writer: &UndoWriter) -> bool {
+    fn add_inserted_table(&mut self, table: Oid, catalog: &Catalog) -> bool {
         if let Some(is_referenced) = self.inserted_tables.get(&table) {
             return *is_referenced;
         }
 
         let mut is_referenced = false;
         for child in self.tables.clone() {
-            for reference in self.references_of(child.oid, writer) {
+            for reference in self.references_of(child.oid, catalog) {
                 if reference.parent_tables().iter().all(|one| one.oid != table) {
                     continue;
                 }
@@ -179,7 +173,10 @@ impl AssumedKeys {
     pub fn foreign_keys(&self, set_null: &[(Oid, String)]) -> Vec<TargetForeignKey> {
         let to_foreign_key = |assumed: &AssumedKey| {
             let mut key = TargetForeignKey {
-                constraint: ForeignKey::assumed(assumed.reference.table, assumed.parent.oid),
+                constraint: Rc::new(ForeignKey::assumed(
+                    assumed.reference.table,
+                    assumed.parent.oid,
+                )),
                 child_target: None,
                 parent_target: None,
                 child_columns: assumed.reference.columns.clone(),
@@ -195,7 +192,7 @@ impl AssumedKeys {
 }
 
 /// Warns once about the undeclared references because of which something of the `rows` stays.
-pub fn warn(log: Oid, rows: &[UndoneRow], sent: &SentWarnings) {
+pub fn warn(log: Oid, rows: &[UndoneRow], warnings: &mut Warnings) {
     let stays = rows.iter().flat_map(|row| &row.stays);
     let columns: BTreeSet<_> = stays
         .flat_map(|stay| &stay.assumed)
@@ -211,6 +208,6 @@ pub fn warn(log: Oid, rows: &[UndoneRow], sent: &SentWarnings) {
     // The hint ignores only one column, because most of them are real references.
     if let Some(first) = names.first() {
         let call = name_list::call_to_add(log, IGNORE_REFERENCES.name, first);
-        sent.warn_once(errors::assumed_references(&names.join(", "), &call));
+        warnings.add(errors::assumed_references(&names.join(", "), &call));
     }
 }

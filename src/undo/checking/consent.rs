@@ -1,18 +1,17 @@
 //! Finds the consents to group statistics, and the yeses in a mutual choice, that the writes of an
 //! undo or `restore_row` restore. These features report who consents, before and after the writes.
 
-use super::conflicts::ConflictingRow;
 use crate::attachment::feature::{Consent, ConsentRule};
 use crate::engines::audit::image::plain_text;
 use crate::engines::audit::{ENTRY_SETTINGS, Operation, key};
 use crate::error::{self, undo as errors};
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
-use crate::undo::planning::consent_source::ConsentSource;
-use crate::undo::planning::target::UndoTarget;
-use crate::undo::planning::write::{UndoWrite, by_table};
-use crate::undo::reading::packed_row::PackedRow;
-use crate::undo::writing::writer::UndoWriter;
+use crate::undo::model::consent_source::ConsentSource;
+use crate::undo::model::packed_row::PackedRow;
+use crate::undo::model::plan::UndoPlan;
+use crate::undo::model::target::{UndoRowId, UndoTarget};
+use crate::undo::model::write::{UndoWrite, by_table};
 use pgrx::pg_sys::{Oid, panic::ErrorReport};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -31,7 +30,9 @@ pub enum ConsentEffect {
 pub struct ConsentChange {
     pub rule: Rc<ConsentRule>,
     pub key: String,
-    pub row: ConflictingRow,
+    pub row: UndoRowId,
+    /// The primary key as text, if the table has one.
+    pub row_key: Option<String>,
     pub effect: ConsentEffect,
     pub operation: Operation,
     /// The written columns that the consent reads.
@@ -59,24 +60,24 @@ pub struct ConsentCheck {
 type ColumnValues = Option<Vec<String>>;
 
 impl ConsentCheck {
-    pub fn before_writes(writer: &UndoWriter) -> ConsentCheck {
+    pub fn before_writes(plan: &UndoPlan) -> ConsentCheck {
         let mut check = ConsentCheck::default();
-        check.before = check.consents(writer);
-        check.matches_before = unwritten_matches(writer);
+        check.before = check.consents(plan);
+        check.matches_before = unwritten_matches(plan);
         check
     }
 
-    fn consents(&self, writer: &UndoWriter) -> BTreeMap<Consent, usize> {
+    fn consents(&self, plan: &UndoPlan) -> BTreeMap<Consent, usize> {
         let mut all = BTreeMap::new();
-        for (index, own) in by_table(&writer.writes) {
+        for (index, own) in by_table(&plan.writes) {
             let rows = |column: &str| {
                 let mut known = self.values.borrow_mut();
                 let entry = known.entry((index, column.to_owned()));
                 entry
-                    .or_insert_with(|| column_values(&writer.targets[index], own, column))
+                    .or_insert_with(|| column_values(&plan.targets[index], own, column))
                     .clone()
             };
-            for source in writer.consent_sources_of(&own[0]) {
+            for source in plan.consent_sources_of(&own[0]) {
                 let read = || source.rule.current_consents(&rows);
                 // A choice's key can contain a timestamp, which must be printed as in the log.
                 let found = match source.rule.matches {
@@ -92,14 +93,14 @@ impl ConsentCheck {
     }
 
     /// Raises 55000 if a person consents now who did not before the writes.
-    pub fn refuse_restored(&self, writer: &UndoWriter) {
-        let after = self.consents(writer);
-        self.refuse_others(writer, &after, &BTreeSet::new(), errors::consent);
+    pub fn refuse_restored(&self, plan: &UndoPlan) {
+        let after = self.consents(plan);
+        self.refuse_others(plan, &after, &BTreeSet::new(), errors::consent);
     }
 
     fn refuse_others(
         &self,
-        writer: &UndoWriter,
+        plan: &UndoPlan,
         after: &BTreeMap<Consent, usize>,
         allowed: &BTreeSet<Consent>,
         report: fn(&str, &str) -> ErrorReport,
@@ -107,26 +108,26 @@ impl ConsentCheck {
         let is_refused = |one| !self.before.contains_key(one) && !allowed.contains(one);
         let refused = after.iter().filter(|(one, _)| is_refused(*one));
         if let Some((consent, index)) = refused.min_by_key(|(_, index)| **index) {
-            error::raise(report(&writer.targets[*index].name, &consent.action));
+            error::raise(report(&plan.targets[*index].name, &consent.action));
         }
     }
 
     /// Returns what the writes did to consents. Raises 55000 for a restored consent if the caller
     /// does not own its table, or if no written row explains it, as when a trigger gave it.
-    pub fn changes(&self, writer: &UndoWriter, time: Option<i64>) -> Vec<ConsentChange> {
-        let after = self.consents(writer);
-        let new_matches = &unwritten_matches(writer) - &self.matches_before;
+    pub fn changes(&self, plan: &UndoPlan, time: Option<i64>) -> Vec<ConsentChange> {
+        let after = self.consents(plan);
+        let new_matches = &unwritten_matches(plan) - &self.matches_before;
         let mut changes = Vec::new();
         let mut explained = BTreeSet::new();
         let mut confirmable = BTreeSet::new();
-        for source in &writer.consent_sources {
+        for source in &plan.consent_sources {
             let rule = &source.rule;
-            let target = &writer.targets[source.target];
+            let target = &plan.targets[source.target];
             let is_owner = catalog::has_privileges_of(catalog::current_user(), target.table.owner);
 
             // A write that changes `user_id` in a row that denies consent can restore the consent
             // of the previous user. So check the row's key both before and after the write.
-            let keys = relevant_writes(writer, source).flat_map(|write| {
+            let keys = relevant_writes(plan, source).flat_map(|write| {
                 let rows = [write.live.clone(), write.live.with(&write.wanted)];
                 let keys: BTreeSet<_> = rows
                     .iter()
@@ -150,7 +151,8 @@ impl ConsentCheck {
                 let mut change = ConsentChange {
                     rule: rule.clone(),
                     key,
-                    row: ConflictingRow::new(target, write.row()),
+                    row: target.id_of(write.row()),
+                    row_key: target.result_key(write.row()),
                     effect,
                     operation: write.operation,
                     columns,
@@ -167,8 +169,8 @@ impl ConsentCheck {
                 changes.push(change);
             }
         }
-        self.refuse_others(writer, &after, &explained, errors::consent);
-        self.refuse_others(writer, &after, &confirmable, errors::consent_needs_owner);
+        self.refuse_others(plan, &after, &explained, errors::consent);
+        self.refuse_others(plan, &after, &confirmable, errors::consent_needs_owner);
         changes
     }
 
@@ -196,27 +198,27 @@ impl ConsentCheck {
 }
 
 fn relevant_writes<'a>(
-    writer: &'a UndoWriter,
+    plan: &'a UndoPlan,
     source: &ConsentSource,
 ) -> impl Iterator<Item = &'a UndoWrite> {
-    let writes = writer.writes.iter();
+    let writes = plan.writes.iter();
     writes.filter(|write| write.table == source.target && write.changes(&source.rule.inputs))
 }
 
 /// Returns the existing matches of the written choices, except those that the undo itself writes.
-fn unwritten_matches(writer: &UndoWriter) -> HashSet<(Oid, PackedRow)> {
+fn unwritten_matches(plan: &UndoPlan) -> HashSet<(Oid, PackedRow)> {
     let mut found = HashSet::new();
-    for source in &writer.consent_sources {
+    for source in &plan.consent_sources {
         let Some((table, columns)) = &source.rule.matches else {
             continue;
         };
         let choices =
-            relevant_writes(writer, source).filter(|one| one.operation != Operation::Delete);
+            relevant_writes(plan, source).filter(|one| one.operation != Operation::Delete);
         let mut pairs: HashSet<_> = choices
             .flat_map(|write| source.match_keys(&write.live.with(write.row())))
             .collect();
-        for write in &writer.writes {
-            if writer.targets[write.table].relatives.contains(table) {
+        for write in &plan.writes {
+            if plan.targets[write.table].relatives.contains(table) {
                 pairs.remove(&write.wanted.project(columns));
             }
         }

@@ -1,5 +1,4 @@
-//! Finds the rows that were deleted after the undone transaction. They stay deleted if the argument
-//! `keep_later` contains the name of their table, and are a conflict otherwise.
+//! Finds the rows that were deleted after the undone transaction. They stay deleted.
 //!
 //! A logged DELETE with the key of a missing row is not proof enough. Product `b` may have become
 //! `z`, before another product `b` was inserted and deleted. So the search follows all later key
@@ -9,10 +8,10 @@
 
 use super::live_rows;
 use crate::engines::audit::Operation;
-use crate::undo::planning::write::UndoWrite;
+use crate::undo::model::packed_row::PackedRow;
+use crate::undo::model::write::UndoWrite;
 use crate::undo::reading::entries::{self, LoggedTransaction};
 use crate::undo::reading::later_entries::LaterEntries;
-use crate::undo::reading::packed_row::PackedRow;
 use pgrx::pg_sys::Oid;
 use std::collections::{HashMap, HashSet};
 
@@ -32,9 +31,7 @@ impl DeletedRows {
         let missing: HashSet<_> = writes
             .iter()
             .filter(|write| write.is_missing())
-            .filter(|write| {
-                target.keeps_deletions || !live_rows::only_touches_missing_row(target, write)
-            })
+            .filter(|write| !live_rows::only_touches_missing_row(target, write))
             .map(|write| target.key_text(&write.expected))
             .collect();
         if missing.is_empty() && self.0.is_empty() {

@@ -14,8 +14,8 @@ use crate::pg::catalog::triggers;
 use crate::pg::context::with_settings;
 use crate::pg::query::snapshot::WriteMark;
 use crate::pg::query::{self, Snapshot};
-use crate::undo::planning::consent_source::with_all_inputs;
-use crate::undo::writing::writer::UndoWriter;
+use crate::undo::model::consent_source::with_all_inputs;
+use crate::undo::model::plan::UndoPlan;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 
@@ -33,22 +33,22 @@ pub struct DerivedConsents {
 
 impl DerivedConsents {
     /// Call this before the writes of each transaction.
-    pub fn before_writes(&mut self, writer: &UndoWriter) {
-        if writer.writes.is_empty() {
+    pub fn before_writes(&mut self, plan: &UndoPlan) {
+        if plan.writes.is_empty() {
             return;
         }
-        let rules = self.unaffected.get_or_insert_with(|| all_rules(writer));
+        let rules = self.unaffected.get_or_insert_with(|| all_rules(plan));
         if rules.is_empty() {
             return;
         }
 
         // A table of choices can have millions of rows, so a trigger alone is no reason to read it.
-        let mut targets = writer.targets.iter();
+        let mut targets = plan.targets.iter();
         let has_trigger = targets.any(|one| triggers::has_application_trigger(&one.relatives, 0));
         let is_affected = |rule: &mut ConsentRule| {
             let mut inputs = rule.inputs.iter().cloned();
             inputs.any(|name| {
-                writer
+                plan.catalog
                     .derived
                     .contains(&DerivedData::Column(rule.table, name))
             }) || has_trigger && rule.matches.is_none()
@@ -100,13 +100,13 @@ fn all_consents(rule: &ConsentRule) -> Vec<Consent> {
 /// Returns the rules of all features, and of the bracket views on the tables of the roles that own
 /// the written ones. Anybody can create a view that looks like a bracket view, so those on other
 /// roles' tables must not be able to block an undo.
-fn all_rules(writer: &UndoWriter) -> Vec<ConsentRule> {
-    let attachments = writer.attachments.iter();
+fn all_rules(plan: &UndoPlan) -> Vec<ConsentRule> {
+    let attachments = plan.catalog.attachments.iter();
     let mut rules: Vec<_> = attachments
         .filter_map(|one| one.spec.consent_rule(&one.table))
         .collect();
 
-    let owners: Vec<_> = writer.targets.iter().map(|one| one.table.owner).collect();
+    let owners: Vec<_> = plan.targets.iter().map(|one| one.table.owner).collect();
     let tables: Vec<Oid> = query::values(TABLES_OF_OWNERS, &[owners.into()]);
     for engine in engines::all() {
         rules.extend((engine.consent_rules_of_views)(&tables));

@@ -9,22 +9,19 @@
 //! may have deleted the rows on such a path, so their last DELETE entries are read too. The entries of
 //! a deleted person whose erasure is still waiting count as erased.
 
-use super::conflicts::{Conflicts, Resolution};
 use crate::engines::audit::layout::EntryLayout;
 use crate::engines::audit::scope::{ListedTable, table_index_of_entry};
 use crate::engines::audit::{Operation, has_pseudonym};
-use crate::error::undo as errors;
-use crate::pg::catalog::constraints::KeyAction;
 use crate::undo::guards;
-use crate::undo::planning::plan::ErasedRow;
-use crate::undo::planning::stay::StayReason;
-use crate::undo::planning::target::UndoTarget;
-use crate::undo::planning::write::{UndoWrite, by_table};
+use crate::undo::model::foreign_key::{new_parent, parent_of};
+use crate::undo::model::packed_row::PackedRow;
+use crate::undo::model::plan::UndoPlan;
+use crate::undo::model::stay::StayReason;
+use crate::undo::model::target::UndoTarget;
+use crate::undo::model::write::{UndoWrite, by_table};
+use crate::undo::planning::writes::ErasedRow;
 use crate::undo::reading::entries;
-use crate::undo::reading::packed_row::PackedRow;
 use crate::undo::reading::waiting_entries::WaitingEntries;
-use crate::undo::writing::constraints::TargetForeignKey;
-use crate::undo::writing::writer::UndoWriter;
 use pgrx::pg_sys::Oid;
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
@@ -37,129 +34,53 @@ struct DeletedRow {
     loss: Option<StayReason>,
 }
 
-/// Counts the excluded rows for the final warning. A row counts once, even if several undone
-/// transactions changed it.
-#[derive(Default)]
-pub struct RowCount {
-    pub total: usize,
-    seen: HashSet<(Oid, PackedRow)>,
-}
-
-impl RowCount {
-    /// Counts the row unless it was counted before. A row whose key is unknown is counted every
-    /// time.
-    pub fn add(&mut self, target: &UndoTarget, row: &PackedRow) {
-        let key = target.key_of(row);
-        if key.is_empty() || self.seen.insert((target.table.oid, key)) {
-            self.total += 1;
-        }
-    }
-}
-
 /// Removes and returns the writes that would change or reference a lost row, or that contain a
-/// pseudonym, each with the reason. `erased` is parallel to `writer.targets`, and has the rows whose
+/// pseudonym, each with the reason. `erased` is parallel to `plan.targets`, and has the rows whose
 /// entries were erased.
 pub fn exclude_writes(
-    writer: &mut UndoWriter,
+    plan: &mut UndoPlan,
     layout: &EntryLayout,
     tables: &[Rc<ListedTable>],
     erased: &[Vec<ErasedRow>],
     waiting: &WaitingEntries,
-    conflicts: &mut Conflicts,
 ) -> (Vec<UndoWrite>, Vec<StayReason>) {
-    let mut deleted = needed_deleted_rows(writer, layout, tables, waiting);
+    let mut deleted = needed_deleted_rows(plan, layout, tables, waiting);
     for (index, rows) in erased.iter().enumerate() {
-        deleted.extend(require_deleted(writer, index, rows, conflicts));
+        deleted.extend(deleted_among(&plan.targets[index], rows));
     }
-    let losses = propagate_loss(writer, &mut deleted);
+    let losses = propagate_loss(plan, &mut deleted);
     let mut is_lost = losses.iter().map(Option::is_some);
-    let excluded = writer
-        .writes
-        .extract_if(.., |_| is_lost.next() == Some(true));
+    let excluded = plan.writes.extract_if(.., |_| is_lost.next() == Some(true));
     (excluded.collect(), losses.into_iter().flatten().collect())
 }
 
-/// Takes the `rows` with erased entries, and returns the deleted ones as lost. Adds a
-/// conflict if one still exists, unless it has NULL in a foreign key to people with ON DELETE SET
-/// NULL or SET DEFAULT, like a post that was kept when its author was deleted.
-fn require_deleted(
-    writer: &UndoWriter,
-    index: usize,
-    rows: &[ErasedRow],
-    conflicts: &mut Conflicts,
-) -> Vec<DeletedRow> {
-    let target = &writer.targets[index];
+/// Takes the `rows` with erased entries, and returns the deleted ones as lost.
+fn deleted_among(target: &UndoTarget, rows: &[ErasedRow]) -> Vec<DeletedRow> {
     let rows: Vec<_> = rows.iter().filter(|row| !row.key.is_empty()).collect();
     let keys: Vec<_> = rows.iter().map(|row| &row.key).collect();
-    let resets = writer.keys.iter().filter(|key| {
-        key.child_target == Some(index)
-            && key.constraint.on_delete == KeyAction::Reset
-            && guards::has_people(&writer.attachments, key.constraint.referenced)
-    });
-    let mut columns = target.key.clone();
-    columns.extend(resets.flat_map(|key| key.child_columns.clone()));
-
     let mut deleted = Vec::new();
-    for (ErasedRow { key, reason, .. }, live) in rows.iter().zip(target.rows(&keys, &columns, "")) {
-        match live {
-            None => deleted.push(DeletedRow {
+    for (erased, live) in rows.iter().zip(target.rows(&keys, &target.key, "")) {
+        if live.is_none() {
+            deleted.push(DeletedRow {
                 table: target.table.oid,
-                row: key.clone(),
-                loss: Some(*reason),
-            }),
-            Some(row) if row.iter().any(|(_, value)| value == "null") => (),
-            Some(_) if conflicts.accept(target, key, *reason, None) => (),
-            Some(_) => conflicts.add(
-                errors::unrestorable_row,
-                target,
-                key,
-                if *reason == StayReason::Erased {
-                    "its values were erased from the log, and it still exists"
-                } else {
-                    "its logged values belong to a person whose erasure is waiting"
-                },
-                Resolution::KeepRow,
-            ),
+                row: erased.key.clone(),
+                loss: Some(erased.reason),
+            });
         }
     }
     deleted
 }
 
-/// Returns the key that a child row references, such as `{id: 7}` for `post_id` = 7. `value` reads
-/// the child's columns. Returns `None` if one is unknown, NULL or a pseudonym.
-pub fn parent_of<'a>(
-    key: &TargetForeignKey,
-    value: impl Fn(&str) -> Option<&'a str>,
-) -> Option<PackedRow> {
-    if let Some(assumed) = &key.assumed {
-        return assumed.parent_of(value);
-    }
-    let known = |name: &str| value(name).filter(|value| *value != "null" && !has_pseudonym(value));
-    let pairs = key.parent_columns.iter().zip(&key.child_columns);
-    pairs
-        .map(|(parent, child)| Some((parent, known(child)?)))
-        .collect()
-}
-
-/// Returns the key that the row will reference through the foreign `key` after the write. Returns
-/// `None` if the write does not set that foreign key, or sets it to NULL or a pseudonym.
-pub fn new_parent(key: &TargetForeignKey, write: &UndoWrite) -> Option<PackedRow> {
-    if Some(write.table) != key.child_target || !write.changes(&key.child_columns) {
-        return None;
-    }
-    parent_of(key, |name| write.after(name))
-}
-
 /// Returns the deleted rows that the writes would change or reference, and their deleted ancestors.
 fn needed_deleted_rows(
-    writer: &UndoWriter,
+    plan: &UndoPlan,
     layout: &EntryLayout,
     tables: &[Rc<ListedTable>],
     waiting: &WaitingEntries,
 ) -> Vec<DeletedRow> {
     let mut needed = Vec::<(Oid, HashSet<PackedRow>)>::new();
-    for (index, own) in by_table(&writer.writes) {
-        let target = &writer.targets[index];
+    for (index, own) in by_table(&plan.writes) {
+        let target = &plan.targets[index];
         let missing = own
             .iter()
             .filter(|write| write.is_missing() && !contains_pseudonym(target, write));
@@ -170,7 +91,7 @@ fn needed_deleted_rows(
                 .collect(),
         ));
 
-        for key in writer
+        for key in plan
             .keys
             .iter()
             .filter(|key| key.child_target == Some(index))
@@ -187,7 +108,7 @@ fn needed_deleted_rows(
 
             let mut parents =
                 HashSet::from_iter(own.iter().filter_map(|write| new_parent(key, write)));
-            for write in writer
+            for write in plan
                 .writes
                 .iter()
                 .filter(|write| Some(write.table) == key.parent_target)
@@ -206,8 +127,9 @@ fn needed_deleted_rows(
             continue;
         }
 
-        let found = read_deleted_rows(writer, layout, tables, waiting, table, &keys);
-        for key in writer
+        let found = read_deleted_rows(plan, layout, tables, waiting, table, &keys);
+        for key in plan
+            .catalog
             .keys
             .iter()
             .filter(|key| key.constraint.table == table)
@@ -226,7 +148,7 @@ fn needed_deleted_rows(
 /// DELETE entry. A deleted person without such an entry counts as lost. Returns nothing for a table
 /// that is neither audited in this log nor a table of people.
 fn read_deleted_rows(
-    writer: &UndoWriter,
+    plan: &UndoPlan,
     layout: &EntryLayout,
     tables: &[Rc<ListedTable>],
     waiting: &WaitingEntries,
@@ -234,7 +156,7 @@ fn read_deleted_rows(
     keys: &HashSet<PackedRow>,
 ) -> Vec<DeletedRow> {
     let index = tables.iter().position(|one| one.oid == table);
-    let has_people = guards::has_people(&writer.attachments, table);
+    let has_people = guards::has_people(&plan.catalog.attachments, table);
     if index.is_none() && !has_people {
         return Vec::new();
     }
@@ -289,14 +211,14 @@ fn contains_pseudonym(target: &UndoTarget, write: &UndoWrite) -> bool {
 }
 
 /// Marks the `deleted` rows that reference lost rows as lost, transitively. Returns for each of the
-/// writer's writes why it must be excluded, if it must. A row whose INSERT is excluded is lost too.
-fn propagate_loss(writer: &UndoWriter, deleted: &mut [DeletedRow]) -> Vec<Option<StayReason>> {
-    let UndoWriter {
+/// plan's writes why it must be excluded, if it must. A row whose INSERT is excluded is lost too.
+fn propagate_loss(plan: &UndoPlan, deleted: &mut [DeletedRow]) -> Vec<Option<StayReason>> {
+    let UndoPlan {
         targets,
         writes,
         keys,
         ..
-    } = writer;
+    } = plan;
     let mut losses: Vec<_> = writes
         .iter()
         .map(|write| contains_pseudonym(&targets[write.table], write).then_some(StayReason::Erased))
@@ -335,7 +257,8 @@ fn propagate_loss(writer: &UndoWriter, deleted: &mut [DeletedRow]) -> Vec<Option
             }
         }
 
-        for key in keys {
+        // Only the plan's own keys know their targets, and only the catalog has those of other tables.
+        for key in keys.iter().chain(&plan.catalog.keys) {
             let parents = lost_of(key.constraint.referenced, &key.parent_columns);
             if parents.is_empty() {
                 continue;

@@ -5,19 +5,17 @@
 //! 2, which the foreign key forbids, although undoing the older ones replaces that value anyway.
 //! So the undo writes NULL instead, and expects NULL when it reaches the transaction that wrote 2.
 
-use super::conflicts::Conflicts;
 use super::orphans::{self, Orphan};
 use super::staying::StayingRows;
 use crate::engines::audit::entry::EntryOrigin;
 use crate::engines::audit::{Operation, key};
 use crate::pg::catalog::triggers;
-use crate::undo::arguments::UndoArguments;
-use crate::undo::planning::stay::Stay;
-use crate::undo::planning::target::UndoRowId;
-use crate::undo::planning::write::UndoWrite;
+use crate::undo::model::plan::UndoPlan;
+use crate::undo::model::stay::Stay;
+use crate::undo::model::target::{ParentKey, UndoRowId};
+use crate::undo::model::write::UndoWrite;
+use crate::undo::planning::transaction::Undo;
 use crate::undo::reading::entries;
-use crate::undo::transaction::Undo;
-use crate::undo::writing::writer::UndoWriter;
 use pgrx::pg_sys::TRIGGER_TYPE_UPDATE;
 use std::collections::{HashMap, HashSet};
 
@@ -25,9 +23,7 @@ use std::collections::{HashMap, HashSet};
 struct ClearedColumn {
     name: String,
     logged: String,
-    /// Reports the reference to the deleted row, in case no older transaction replaces it.
-    conflict: Conflicts,
-    /// A revert keeps the column instead of reporting that conflict.
+    /// The column stays for this reason if no older transaction replaces the NULL.
     stay: Stay,
     /// The transaction that wrote the logged value has been reached.
     is_expected: bool,
@@ -44,43 +40,42 @@ impl InterimReferences {
     pub fn clear(
         &mut self,
         undo: &Undo,
-        writer: &mut UndoWriter,
+        plan: &mut UndoPlan,
+        replaced: &HashSet<ParentKey>,
         is_of_request: &dyn Fn(&EntryOrigin) -> bool,
     ) {
-        for orphan in orphans::find(writer, &writer.writes, undo.layout.log.table) {
-            let write = &writer.writes[orphan.write];
-            let target = &writer.targets[write.table];
+        for orphan in orphans::find(plan, undo.layout.log.table, replaced) {
+            let write = &plan.writes[orphan.write];
+            let target = &plan.targets[write.table];
             let [name] = &orphan.columns[..] else {
                 continue;
             };
-            if !can_clear(writer, write, name)
+            if !can_clear(plan, write, name)
                 || !is_parent_inserted_by(is_of_request, undo, write, &orphan)
             {
                 continue;
             }
 
-            let mut cleared = ClearedColumn {
+            let cleared = ClearedColumn {
                 name: name.clone(),
                 logged: write.wanted.get(name).unwrap_or("null").to_owned(),
-                conflict: Conflicts::default(),
                 stay: orphan.stay.clone(),
                 is_expected: false,
             };
-            orphan.add_conflict(target, write, &mut cleared.conflict);
             let row = target.id_of(&write.wanted);
             self.0.entry(row).or_default().push(cleared);
-            writer.writes[orphan.write].wanted.set(name, "null");
+            plan.writes[orphan.write].wanted.set(name, "null");
         }
     }
 
     /// Makes the planned writes of an older transaction expect NULL where [`Self::clear`] has
     /// replaced the value that this transaction wrote. The NULL would otherwise be a conflict.
-    pub fn expect_nulls(&mut self, writer: &mut UndoWriter) {
+    pub fn expect_nulls(&mut self, plan: &mut UndoPlan) {
         if self.0.is_empty() {
             return;
         }
-        for write in &mut writer.writes {
-            let target = &writer.targets[write.table];
+        for write in &mut plan.writes {
+            let target = &plan.targets[write.table];
             for column in self
                 .0
                 .get_mut(&target.id_of(&write.expected))
@@ -96,12 +91,12 @@ impl InterimReferences {
     }
 
     /// Forgets the NULLs that the writes replace. Call it once it is certain that they will run.
-    pub fn forget_replaced(&mut self, writer: &UndoWriter) {
+    pub fn forget_replaced(&mut self, plan: &UndoPlan) {
         if self.0.is_empty() {
             return;
         }
-        for write in &writer.writes {
-            let row = writer.targets[write.table].id_of(&write.expected);
+        for write in &plan.writes {
+            let row = plan.targets[write.table].id_of(&write.expected);
             if let Some(columns) = self.0.get_mut(&row) {
                 columns.retain(|one| !(one.is_expected && write.expected.has(&one.name)));
             }
@@ -117,21 +112,13 @@ impl InterimReferences {
             }
         }
     }
-
-    /// Raises a conflict if a column is still NULL in place of its logged value when the call ends.
-    /// That happens if another request wrote the value.
-    pub fn require_replaced(self, arguments: &UndoArguments) {
-        if let Some(mut column) = self.0.into_values().flatten().next() {
-            column.conflict.raise_any(Some(arguments));
-        }
-    }
 }
 
 /// Checks whether an UPDATE may set `column` to NULL for a while. An application's trigger or a
 /// foreign key to that column could give the NULL a lasting effect, such as archiving the forum.
-fn can_clear(writer: &UndoWriter, write: &UndoWrite, column: &String) -> bool {
-    let target = &writer.targets[write.table];
-    let is_referenced = writer
+fn can_clear(plan: &UndoPlan, write: &UndoWrite, column: &String) -> bool {
+    let target = &plan.targets[write.table];
+    let is_referenced = plan
         .keys
         .iter()
         .any(|key| key.parent_target == Some(write.table) && key.parent_columns.contains(column));

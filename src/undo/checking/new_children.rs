@@ -3,27 +3,45 @@
 //! A *write* is the INSERT, UPDATE or DELETE that reverts one row. The referencing rows are read as
 //! their table's owner, so that row-level security hides none that a cascade would delete.
 
-use super::conflicts::{Conflicts, Resolution};
+use super::conflicts::Conflicts;
+use crate::attachment::feature::DerivedData;
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::images::ImageColumn;
 use crate::engines::audit::spec::Recording;
 use crate::engines::audit::{Operation, in_entry_format};
-use crate::error::undo as errors;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{lookup, operators, quote_ident};
 use crate::pg::query::{self, Repeated};
-use crate::undo::planning::stay::{StayCause, StayReason};
-use crate::undo::planning::target::{UndoTarget, numbered_elements};
-use crate::undo::planning::write::UndoWrite;
-use crate::undo::reading::packed_row::PackedRow;
-use crate::undo::writing::constraints::TargetForeignKey;
+use crate::undo::model::foreign_key::TargetForeignKey;
+use crate::undo::model::packed_row::PackedRow;
+use crate::undo::model::plan::UndoPlan;
+use crate::undo::model::stay::{StayCause, StayReason};
+use crate::undo::model::target::{UndoTarget, numbered_elements};
+use crate::undo::model::write::UndoWrite;
 use std::collections::HashSet;
+
+pub fn find(plan: &UndoPlan, conflicts: &mut Conflicts) {
+    for key in plan.keys.iter().filter(|key| key.parent_target.is_some()) {
+        // A foreign key that a rollup maintains, such as `topics.last_post_id` = `max(id)`, does
+        // not block deleting the post, because the rollup selects another. With ON DELETE CASCADE
+        // it still blocks, since the topic would be deleted too.
+        let is_rollup_column = |name: &String| {
+            let column = DerivedData::Column(key.constraint.table, name.clone());
+            plan.catalog.derived.contains(&column)
+        };
+        let is_rollup = key.constraint.on_delete != KeyAction::Cascade
+            && key.child_columns.iter().all(is_rollup_column);
+        if !is_rollup {
+            find_for_key(key, &plan.targets, &plan.writes, conflicts);
+        }
+    }
+}
 
 /// Adds a conflict if the undo would delete a row that is still referenced through `key`, such as a
 /// post that has since got a comment. Reverting a referenced key counts too, under ON UPDATE SET
 /// NULL or SET DEFAULT. Ignores children that the undo itself deletes or moves to another parent.
-pub fn find(
+fn find_for_key(
     key: &TargetForeignKey,
     targets: &[UndoTarget],
     writes: &[UndoWrite],
@@ -51,7 +69,7 @@ pub fn find(
     let described;
     let child_target = match key.child_target {
         Some(index) => Some(&targets[index]),
-        None if parent.is_reverted() && store::has::<Recording>(child.oid) => {
+        None if store::has::<Recording>(child.oid) => {
             described = UndoTarget::of(child.oid, &Recording::default(), &[]);
             Some(&described)
         }
@@ -84,7 +102,7 @@ pub fn find(
             )
         });
     let sql = format!(
-        "SELECT u.place, {} FROM {} u (key, place), {}, {} {} r WHERE {} LIMIT {}",
+        "SELECT u.place, {} FROM {} u (key, place), {}, {} {} r WHERE {}",
         child_key,
         numbered_elements(parents.len()),
         parent.record("u.key", "k", &key.parent_columns),
@@ -95,11 +113,6 @@ pub fn find(
         },
         child.name,
         refers.collect::<Vec<_>>().join(" AND "),
-        if parent.keeps_rows {
-            "ALL".to_owned()
-        } else {
-            (moved.len() + 1).to_string()
-        }
     );
 
     let values: Vec<_> = parents
@@ -107,7 +120,6 @@ pub fn find(
         .map(|write| parent.encode(&write.live, &key.parent_columns))
         .collect();
     let query = Repeated::new(&sql, values.len());
-    let mut refused = None;
     in_entry_format(child.owner, || {
         query::for_each(query, &[values.into()], |row| {
             let child_key = row.text(2).as_deref().and_then(PackedRow::parse);
@@ -116,31 +128,12 @@ pub fn find(
             }
 
             let write = parents[row.value::<i64>(1) as usize - 1];
-            let cause = child_key.map(|row| StayCause {
+            let cause = StayCause {
                 table: child_target.map_or(child.oid, |target| target.table.oid),
-                row,
+                row: child_key.unwrap_or_default(),
                 columns: key.child_columns.clone(),
-            });
-            // Without `table.*`, one referenced parent refuses the undo, so keep only one. With
-            // it, each referenced parent stays.
-            if !conflicts.accept(parent, &write.expected, StayReason::Referenced, cause) {
-                refused = Some(write);
-            }
+            };
+            conflicts.add(parent, &write.expected, StayReason::Referenced, Some(cause));
         })
     });
-
-    if let Some(write) = refused {
-        let resolution = if store::has::<Recording>(child.oid) {
-            Resolution::KeepChangedRow
-        } else {
-            Resolution::KeepForUnauditedChild
-        };
-        conflicts.add(
-            errors::referred_row,
-            parent,
-            &write.expected,
-            &format!("it has gained rows of {} that refer to it", child.name),
-            resolution,
-        );
-    }
 }

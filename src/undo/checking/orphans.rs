@@ -1,27 +1,22 @@
-//! Finds *orphans*: rows that an undo would make reference a deleted row, where a revert or the
-//! argument `keep_later` can avoid that.
+//! Finds *orphans*: rows that an undo would make reference a deleted row, where it can avoid that.
 //!
-//! For example, the logged `posts.editor_id` is that of a user who has since been deleted. With
-//! that column in `keep_later`, the undo's UPDATE leaves it unchanged, and its INSERT sets it to
-//! NULL.
+//! For example, the logged `posts.editor_id` is that of a user who has since been deleted. The
+//! undo's UPDATE leaves that column unchanged. Its INSERT sets it to NULL, if the foreign key has
+//! ON DELETE SET NULL. A parent whose key another row has taken counts as deleted too.
 
-use super::conflicts::{Conflicts, Resolution};
-use super::erased::new_parent;
-use crate::engines::audit::{self, Log, Operation, has_pseudonym, postponed, table_name, waiting};
-use crate::error::undo as errors;
-use crate::pg::catalog::constraints::KeyAction;
-use crate::undo::planning::stay::{Stay, StayCause, StayReason};
-use crate::undo::planning::target::UndoTarget;
-use crate::undo::planning::write::UndoWrite;
-use crate::undo::reading::packed_row::PackedRow;
-use crate::undo::writing::constraints::TargetForeignKey;
-use crate::undo::writing::writer::UndoWriter;
+use crate::engines::audit::{self, Log, Operation, has_pseudonym, postponed, waiting};
+use crate::undo::model::foreign_key::{TargetForeignKey, new_parent};
+use crate::undo::model::packed_row::PackedRow;
+use crate::undo::model::plan::UndoPlan;
+use crate::undo::model::stay::{Stay, StayCause, StayReason};
+use crate::undo::model::target::{ParentKey, UndoTarget};
+use crate::undo::model::write::UndoWrite;
 use pgrx::pg_sys::Oid;
 use std::cell::LazyCell;
 use std::collections::HashSet;
 
 pub struct Orphan {
-    /// The orphan's index in the `writes` that were passed to [`find`].
+    /// The orphan's index in `UndoPlan::writes`.
     pub write: usize,
     /// The columns of the foreign key that an UPDATE can leave unchanged, or that an INSERT can set
     /// to NULL.
@@ -31,34 +26,18 @@ pub struct Orphan {
     pub stay: Stay,
 }
 
-impl Orphan {
-    pub fn add_conflict(&self, target: &UndoTarget, write: &UndoWrite, conflicts: &mut Conflicts) {
-        let columns = self.columns.join(", ");
-        let parent = table_name(self.parent);
-        conflicts.add(
-            errors::missing_parent,
-            target,
-            write.row(),
-            &format!("foreign key ({columns}) would reference a deleted row of {parent}"),
-            Resolution::KeepLater(self.columns.clone()),
-        );
-    }
-}
-
-/// Returns the orphans among `writes`, the planned row changes. These are either `writer.writes`,
-/// or those that the undo omits because they concern an erased person. A deleted parent row counts
-/// as existing if `writes` or `writer.writes` restores it.
-pub fn find(writer: &UndoWriter, writes: &[UndoWrite], log: Oid) -> Vec<Orphan> {
+/// `replaced` has the referenced keys that belong to other rows now.
+pub fn find(plan: &UndoPlan, log: Oid, replaced: &HashSet<ParentKey>) -> Vec<Orphan> {
     let needs_references = LazyCell::new(|| has_deferred_erasures(log));
     let mut orphans = Vec::new();
-    for (key, target) in checked_keys(writer) {
-        let candidates = writes.iter().enumerate().filter(|(_, write)| {
+    for (key, target) in checked_keys(plan) {
+        let candidates = plan.writes.iter().enumerate().filter(|(_, write)| {
             Some(write.table) == key.child_target
                 && !write.is_deleted_since
                 && !optional_columns(key, target, write).is_empty()
         });
         let children = candidates.clone().map(|(_, write)| write);
-        let gone = missing_parents(key, children, writer.writes.iter().chain(writes));
+        let gone = missing_parents(key, children, &plan.writes, replaced);
 
         for (index, write) in candidates {
             let is_erased = |name: &String| write.wanted.get(name).is_some_and(has_pseudonym);
@@ -106,9 +85,9 @@ pub fn missing_parent(key: &TargetForeignKey, write: &UndoWrite) -> Stay {
 
 /// Returns each foreign key of a written table, with that table, if a lookup of the logged values
 /// can tell whether it will hold.
-pub fn checked_keys(writer: &UndoWriter) -> impl Iterator<Item = (&TargetForeignKey, &UndoTarget)> {
-    writer.all_keys().filter_map(|key| {
-        let target = &writer.targets[key.child_target?];
+pub fn checked_keys(plan: &UndoPlan) -> impl Iterator<Item = (&TargetForeignKey, &UndoTarget)> {
+    plan.all_keys().filter_map(|key| {
+        let target = &plan.targets[key.child_target?];
         let is_converted = key
             .child_columns
             .iter()
@@ -124,13 +103,17 @@ pub fn checked_keys(writer: &UndoWriter) -> impl Iterator<Item = (&TargetForeign
 pub fn missing_parents<'a>(
     key: &TargetForeignKey,
     children: impl Iterator<Item = &'a UndoWrite>,
-    planned: impl Iterator<Item = &'a UndoWrite>,
+    planned: &[UndoWrite],
+    replaced: &HashSet<ParentKey>,
 ) -> HashSet<PackedRow> {
     let mut needed: HashSet<_> = children
         .filter_map(|write| new_parent(key, write))
         .collect();
+    let is_replaced = |parent: &PackedRow| {
+        !replaced.is_empty() && replaced.contains(&(key.constraint.referenced, parent.clone()))
+    };
     if let Some(assumed) = &key.assumed {
-        needed.retain(|parent| assumed.is_parent_deleted(parent));
+        needed.retain(|parent| assumed.is_parent_deleted(parent) || is_replaced(parent));
     }
     if needed.is_empty() {
         return needed;
@@ -140,20 +123,10 @@ pub fn missing_parents<'a>(
             needed.remove(&write.live.with(&write.wanted).project(&key.parent_columns));
         }
     }
-    &needed - &UndoTarget::existing_values(key.constraint.referenced, &key.parent_columns, &needed)
-}
-
-/// Adds a conflict for each orphan among the writes, which suggests its columns for `keep_later`.
-pub fn add_conflicts(
-    writer: &UndoWriter,
-    writes: &[UndoWrite],
-    log: Oid,
-    conflicts: &mut Conflicts,
-) {
-    for orphan in find(writer, writes, log) {
-        let write = &writes[orphan.write];
-        orphan.add_conflict(&writer.targets[write.table], write, conflicts);
-    }
+    let existing =
+        UndoTarget::existing_values(key.constraint.referenced, &key.parent_columns, &needed);
+    needed.retain(|parent| !existing.contains(parent) || is_replaced(parent));
+    needed
 }
 
 fn optional_columns(key: &TargetForeignKey, target: &UndoTarget, write: &UndoWrite) -> Vec<String> {
@@ -162,13 +135,8 @@ fn optional_columns(key: &TargetForeignKey, target: &UndoTarget, write: &UndoWri
         .iter()
         .filter(|name| write.columns.contains(name));
     let is_optional = |name: &&String| {
-        if write.operation == Operation::Insert && target.is_reverted() {
-            // A revert is not told which columns may be NULL, so it follows the foreign key.
+        if write.operation == Operation::Insert {
             target.columns[*name].is_nullable && key.nulled_columns.contains(name)
-        } else if write.operation == Operation::Insert {
-            // Do not offer NULL under ON DELETE CASCADE: had the row still existed, it would have
-            // been deleted with its parent.
-            target.columns[*name].is_nullable && key.constraint.on_delete != KeyAction::Cascade
         } else {
             !write.is_missing() && !target.key.contains(name)
         }

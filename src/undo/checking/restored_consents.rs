@@ -2,44 +2,38 @@
 //!
 //! A script suspends all users, which ends their consent to a benchmark, and the owner undoes that.
 //! Ada's consent cannot be confirmed if she was the script's actor, or if a column that her consent
-//! reads has changed since. Her row is then a conflict. A yes in a mutual choice is treated alike,
+//! reads has changed since. Her consent then stays off. A yes in a mutual choice is treated alike,
 //! and must not revive a match that has ended.
 //!
-//! A suspended person consents neither before nor after the undo. It must still not overwrite a
-//! later withdrawal of hers, or she would count as consenting once the suspension ends.
+//! A suspended person consents neither before nor after the undo. It must still not revert or
+//! overwrite a withdrawal of hers, or she would count as consenting once the suspension ends.
 
-use super::confirmations::Confirmation;
-use super::conflicts::Conflicts;
 use super::consent::{ConsentChange, ConsentEffect, consent_keys, folded_key};
 use super::staying::StayingRows;
 use crate::attachment::feature::ConsentRule;
-use crate::engines::audit::{Operation, has_pseudonym};
+use crate::engines::audit::{Operation, has_pseudonym, table_name};
 use crate::error::{self, undo as errors};
 use crate::pg::query::Snapshot;
-use crate::undo::arguments::{UndoArguments, UndoMode};
-use crate::undo::planning::consent_source::with_all_inputs;
-use crate::undo::planning::plan;
-use crate::undo::planning::stay::{Stay, StayCause, StayReason};
-use crate::undo::planning::target::UndoTarget;
+use crate::undo::model::catalog::Catalog;
+use crate::undo::model::confirmation::Confirmation;
+use crate::undo::model::consent_source::with_all_inputs;
+use crate::undo::model::packed_row::PackedRow;
+use crate::undo::model::stay::{Stay, StayCause, StayReason};
+use crate::undo::model::target::UndoTarget;
 use crate::undo::reading::activity::{ChangeSource, LogActivity};
 use crate::undo::reading::entries::UndoEntry;
-use crate::undo::reading::packed_row::PackedRow;
-use crate::undo::writing::writer::UndoWriter;
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::hash::Hash;
 use std::rc::Rc;
 
-const CHANGED_SINCE: &str = "the person's consent or choice has changed since";
-
-/// Reviews the `changes` of a whole call, and returns the confirmation that they need. The row of a
-/// consent that cannot be confirmed is added to `staying` if the call allows that, and raises
-/// an error otherwise.
+/// Reviews the `changes` of a whole call, and returns the confirmation that they need. A consent
+/// that cannot be confirmed is added to `staying`. Raises an error if all restored consents were
+/// withdrawn by their own people.
 pub fn review(
     changes: &[ConsentChange],
-    writer: &UndoWriter,
+    catalog: &Catalog,
     log: &LogActivity,
-    arguments: &UndoArguments,
     staying: &mut StayingRows,
 ) -> Option<Confirmation> {
     let mut by_feature = BTreeMap::<&str, Vec<&ConsentChange>>::new();
@@ -51,62 +45,51 @@ pub fn review(
     }
 
     let mut refusal = None;
-    let mut overwritten = None;
     let mut restored = HashSet::new();
-    let mut conflicts = Conflicts::default();
     let mut are_all_own = true;
     for (feature, changes) in by_feature {
-        let history = ConsentHistory::read(&changes, writer, log);
+        let history = ConsentHistory::read(&changes, catalog, log);
         for change in changes {
             let is_own = history.own.contains(&change.key.to_lowercase());
-            let table = change.row.table.to_string();
-            let objection = match &change.effect {
+            let must_stay = match &change.effect {
                 ConsentEffect::Restored { action } => {
-                    refusal.get_or_insert_with(|| errors::consent(&table, action));
+                    refusal.get_or_insert_with(|| {
+                        errors::consent(&table_name(change.row.table), action)
+                    });
                     restored.insert((feature, &change.key));
                     are_all_own &= is_own;
-                    history.objection(change)
+                    is_own || history.has_objection(change)
                 }
-                ConsentEffect::StillMissing if history.may_overwrite_withdrawal(change) => {
-                    overwritten.get_or_insert_with(|| errors::overwritten_withdrawal(&table));
-                    Some(CHANGED_SINCE)
-                }
+                // If all inputs of the consent are in the row, removing it cannot give her one later.
                 ConsentEffect::StillMissing => {
-                    if is_own {
-                        writer.sent.warn_once(errors::own_change_reverted(&table));
-                    }
-                    None
+                    is_own && (change.operation != Operation::Delete || history.has_several_tables)
+                        || history.may_overwrite_withdrawal(change)
                 }
             };
-
-            match objection {
-                Some(_) if change.row.may_stay => leave(change, arguments.mode, staying),
-                Some(reason) => conflicts.add_row(&change.row, reason),
-                None => (),
+            if must_stay {
+                keep(change, staying);
             }
         }
     }
 
-    if are_all_own && let Some(refusal) = refusal {
+    let refusal = refusal?;
+    if are_all_own {
         error::raise(refusal);
     }
-    if !conflicts.is_empty() {
-        error::raise(conflicts.offer(refusal.or(overwritten)?, arguments));
-    }
-    Some(Confirmation::of_consents(restored.len(), refusal?))
+    Some(Confirmation::Consents(restored.len()))
 }
 
-/// Makes the next attempt leave the row of a consent as it is. A revert still updates the columns
+/// Makes the next attempt keep the row of a consent as it is. An UPDATE still writes the columns
 /// that the consent does not read.
-fn leave(change: &ConsentChange, mode: UndoMode, staying: &mut StayingRows) {
-    let row = change.row.id.clone();
+fn keep(change: &ConsentChange, staying: &mut StayingRows) {
+    let row = change.row.clone();
     let cause = StayCause {
         table: row.table,
         row: row.key.clone(),
         columns: change.rule.inputs.clone(),
     };
     let stay = Stay::caused_by(StayReason::Consent, cause);
-    if mode == UndoMode::Revert && change.operation == Operation::Update {
+    if change.operation == Operation::Update {
         staying.add_values(row, stay.of_columns(change.columns.clone()));
     } else {
         staying.add([(row, stay)]);
@@ -129,10 +112,12 @@ struct ConsentHistory {
     /// When such a transaction last deleted each match.
     unmatched_at: HashMap<String, i64>,
     are_matches_audited: bool,
+    /// The consent reads more than one table.
+    has_several_tables: bool,
 }
 
 impl ConsentHistory {
-    fn read(changes: &[&ConsentChange], writer: &UndoWriter, log: &LogActivity) -> ConsentHistory {
+    fn read(changes: &[&ConsentChange], catalog: &Catalog, log: &LogActivity) -> ConsentHistory {
         let rule = &changes[0].rule;
         let mut history = ConsentHistory::default();
 
@@ -142,7 +127,7 @@ impl ConsentHistory {
             one.effect == ConsentEffect::StillMissing && one.operation != Operation::Insert
         });
         // A benchmark's consent can also depend on tables that the undo has not written.
-        let attachments = writer.attachments.iter();
+        let attachments = catalog.attachments.iter();
         let others = attachments
             .filter_map(|one| one.spec.consent_rule(&one.table))
             .filter(|other| other.feature == rule.feature)
@@ -150,12 +135,13 @@ impl ConsentHistory {
         let mut seen = HashSet::new();
         for own in others.chain([rule.clone()]) {
             if seen.insert(own.table) {
-                let rows = changes.iter().filter(|one| one.row.id.table == own.table);
+                let rows = changes.iter().filter(|one| one.row.table == own.table);
                 let keys =
-                    is_harmless.then(|| rows.filter_map(|one| one.row.key.clone()).collect());
+                    is_harmless.then(|| rows.filter_map(|one| one.row_key.clone()).collect());
                 history.read_table(&own, keys.as_ref(), log);
             }
         }
+        history.has_several_tables = seen.len() > 1;
 
         if let Some((table, columns)) = &rule.matches {
             let mut add = |entry: UndoEntry, source| {
@@ -189,7 +175,7 @@ impl ConsentHistory {
                     self.add_update(rule, &target, &entry);
                 }
                 if !self.add(rule, &entry, source, &PackedRow::default()) {
-                    let logged = entry.key.as_ref().map(|id| plan::key_of_id(&target, id));
+                    let logged = entry.key.as_ref().map(|id| target.key_of_id(id));
                     let key = target.key_of(&logged.or(entry.new.clone()).unwrap_or_default());
                     if !key.is_empty() && !key.iter().any(|(_, value)| has_pseudonym(value)) {
                         incomplete.push((key, entry, source));
@@ -273,7 +259,7 @@ impl ConsentHistory {
     fn may_overwrite_withdrawal(&self, change: &ConsentChange) -> bool {
         let table = change.rule.table;
         let is_later = |time: Option<&i64>| time.is_some_and(|time| Some(*time) >= change.time);
-        match (change.operation, &change.row.key) {
+        match (change.operation, &change.row_key) {
             (Operation::Insert, _) => {
                 is_later(self.deleted_at.get(&(table, change.key.to_lowercase())))
             }
@@ -285,8 +271,9 @@ impl ConsentHistory {
         }
     }
 
-    /// Returns the reason why a restored consent cannot be confirmed, if there is one.
-    fn objection(&self, change: &ConsentChange) -> Option<&'static str> {
+    /// Checks whether a restored consent has changed since, or would revive a match that has ended.
+    /// If the matches are not audited, any match that it creates may have ended.
+    fn has_objection(&self, change: &ConsentChange) -> bool {
         let key = change.key.to_lowercase();
         let is_later = |time: &i64| Some(*time) >= change.time;
         let unmatched_at = change
@@ -294,17 +281,9 @@ impl ConsentHistory {
             .iter()
             .find_map(|key| self.unmatched_at.get(key));
 
-        if self.own.contains(&key) {
-            Some("the person made this change")
-        } else if self.changed_at.get(&key).is_some_and(is_later) {
-            Some(CHANGED_SINCE)
-        } else if unmatched_at.is_some_and(|time| is_later(time) || change.creates_match) {
-            Some("the pair's match was deleted")
-        } else if change.creates_match && !self.are_matches_audited {
-            Some("it would create a match, and the log cannot show whether that match has ended")
-        } else {
-            None
-        }
+        self.changed_at.get(&key).is_some_and(is_later)
+            || unmatched_at.is_some_and(|time| is_later(time) || change.creates_match)
+            || change.creates_match && !self.are_matches_audited
     }
 }
 

@@ -1,25 +1,27 @@
-//! In a revert, or with `table.*` in the argument `keep_later`, a conflicting row *stays* as it is,
-//! and so do the rows that depend on it. A *write* is the statement that would revert one row.
+//! A conflicting row *stays* as it is, and so do the rows that depend on it. A *write* is
+//! the statement that would revert one row.
 //!
 //! An import inserts `orders`, and their `items` in a second transaction. Order 7 is then shipped.
 //! The undo begins with the newer transaction, so it has deleted the items when it finds that order
 //! 7 stays. The call therefore rolls back and starts again with what it has learned, until no
 //! further row stays. The sets in [`StayingRows`] only grow, so that this ends.
 
-use super::erased::{new_parent, parent_of};
+use super::family::TargetFamily;
 use crate::engines::audit::Operation;
-use crate::undo::planning::stay::{Stay, StayCauses, StayReason, joined_causes};
-use crate::undo::planning::target::{ParentKey, UndoRowId, UndoTarget};
-use crate::undo::planning::write::UndoWrite;
+use crate::undo::model::foreign_key::{TargetForeignKey, new_parent, parent_of};
+use crate::undo::model::json_keys::KeyPath;
+use crate::undo::model::packed_row::PackedRow;
+use crate::undo::model::plan::UndoPlan;
+use crate::undo::model::stay::{Stay, StayCauses, StayReason, joined_causes};
+use crate::undo::model::target::{ParentKey, UndoRowId, UndoTarget};
+use crate::undo::model::write::UndoWrite;
 use crate::undo::reading::later_entries::LaterEntries;
-use crate::undo::reading::packed_row::PackedRow;
-use crate::undo::revert::json_keys::KeyPath;
-use crate::undo::revert::overview::TargetFamily;
-use crate::undo::writing::constraints::TargetForeignKey;
-use crate::undo::writing::writer::UndoWriter;
 use pgrx::pg_sys::Oid;
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::rc::Rc;
+
+/// The keys that stay in each `jsonb` column of a row.
+pub type JsonKeys = HashMap<String, BTreeSet<KeyPath>>;
 
 #[derive(Default)]
 pub struct StayingRows {
@@ -29,8 +31,8 @@ pub struct StayingRows {
     values: HashMap<UndoRowId, Vec<StayingValues>>,
     /// Those that the current attempt has found.
     new_values: Vec<(UndoRowId, StayingValues)>,
-    /// The keys of `jsonb` columns that earlier attempts found to have to stay, with their columns.
-    json_keys: HashMap<UndoRowId, Vec<(String, KeyPath)>>,
+    /// The keys of `jsonb` columns that earlier attempts found to have to stay.
+    json_keys: HashMap<UndoRowId, JsonKeys>,
     pub family: Rc<TargetFamily>,
     /// The parent keys, each with its table, whose DELETE does not run, such as `{id: 7}` in
     /// `orders`. The rows that reference them are not deleted either.
@@ -39,6 +41,8 @@ pub struct StayingRows {
     /// not restored either: if a new order has taken the id 7, it must not receive the items of the
     /// deleted order 7.
     unrestored: HashMap<ParentKey, StayCauses>,
+    /// The parent keys that belong to other rows than at the time of the undone change.
+    replaced_parents: HashSet<ParentKey>,
     /// The matches that must not return, because one of their two choices stays.
     matches: HashSet<(Oid, PackedRow)>,
     /// The columns that identify the `matches` of each table.
@@ -64,6 +68,7 @@ impl StayingRows {
 
     pub fn add(&mut self, rows: impl IntoIterator<Item = (UndoRowId, Stay)>) {
         for (row, mut stay) in rows {
+            pgrx::check_for_interrupts!();
             if self.rows.contains_key(&row) {
                 continue;
             }
@@ -118,15 +123,22 @@ impl StayingRows {
     /// Makes the next attempt of a revert keep the value at `path` in a `jsonb` column.
     pub fn add_json_key(&mut self, row: UndoRowId, column: &str, path: KeyPath) {
         let known = self.json_keys.entry(row).or_default();
-        let key = (column.to_owned(), path);
-        if !known.contains(&key) {
-            known.push(key);
-            self.needs_repeat = true;
+        self.needs_repeat |= known.entry(column.to_owned()).or_default().insert(path);
+    }
+
+    pub fn json_keys_of(&self, row: &UndoRowId) -> Option<&JsonKeys> {
+        self.json_keys.get(row)
+    }
+
+    /// Makes the next attempt treat these referenced keys as missing.
+    pub fn add_replaced_parents(&mut self, parents: Vec<ParentKey>) {
+        for parent in parents {
+            self.needs_repeat |= self.replaced_parents.insert(parent);
         }
     }
 
-    pub fn json_keys_of(&self, row: &UndoRowId) -> &[(String, KeyPath)] {
-        self.json_keys.get(row).map_or(&[], Vec::as_slice)
+    pub fn replaced_parents(&self) -> &HashSet<ParentKey> {
+        &self.replaced_parents
     }
 
     pub fn has_values(&self) -> bool {
@@ -137,25 +149,21 @@ impl StayingRows {
         self.rows.contains_key(row)
     }
 
-    pub fn has_row_of(&self, table: Oid) -> bool {
-        self.rows.keys().any(|row| row.table == table)
-    }
-
     /// Removes and returns the writes of the rows that stay, and of their descendants.
-    pub fn take_writes(&mut self, writer: &mut UndoWriter) -> Vec<(UndoWrite, Stay)> {
+    pub fn take_writes(&mut self, plan: &mut UndoPlan) -> Vec<(UndoWrite, Stay)> {
         let mut taken = Vec::new();
         if self.rows.is_empty() && self.matches.is_empty() {
             return taken;
         }
         loop {
             pgrx::check_for_interrupts!();
-            let stays: Vec<_> = writer
+            let stays: Vec<_> = plan
                 .writes
                 .iter()
-                .map(|write| self.stay_of(writer, write))
+                .map(|write| self.stay_of(plan, write))
                 .collect();
             let mut flags = stays.iter().map(Option::is_some);
-            let level: Vec<_> = writer
+            let level: Vec<_> = plan
                 .writes
                 .extract_if(.., |_| flags.next() == Some(true))
                 .collect();
@@ -164,15 +172,15 @@ impl StayingRows {
             }
 
             for (write, stay) in level.into_iter().zip(stays.into_iter().flatten()) {
-                self.add_write(writer, &write, &stay);
+                self.add_write(plan, &write, &stay);
                 taken.push((write, stay));
             }
         }
     }
 
     /// Returns why the whole row of `write` must stay, if it must.
-    fn stay_of(&self, writer: &UndoWriter, write: &UndoWrite) -> Option<Stay> {
-        let target = &writer.targets[write.table];
+    fn stay_of(&self, plan: &UndoPlan, write: &UndoWrite) -> Option<Stay> {
+        let target = &plan.targets[write.table];
         if let Some(stay) = ids(target, write).find_map(|id| self.rows.get(&id)) {
             return Some(stay.clone());
         }
@@ -188,13 +196,13 @@ impl StayingRows {
             return Some(Stay::new(StayReason::Consent));
         }
 
-        let mut keys = writer
+        let mut keys = plan
             .all_keys()
             .filter(|key| key.child_target == Some(write.table));
         if write.operation == Operation::Delete {
             return keys.find_map(|key| self.undeleted_parent(key, target, write));
         }
-        keys.filter(|key| !(target.is_reverted() && write.can_omit(target, &key.child_columns)))
+        keys.filter(|key| !write.can_omit(target, &key.child_columns))
             .find_map(|key| self.unrestored_parent(key, write))
     }
 
@@ -226,16 +234,16 @@ impl StayingRows {
     }
 
     /// Records that `write` does not run, so that the writes which depend on it do not run either.
-    pub fn add_write(&mut self, writer: &UndoWriter, write: &UndoWrite, stay: &Stay) {
-        let target = &writer.targets[write.table];
+    pub fn add_write(&mut self, plan: &UndoPlan, write: &UndoWrite, stay: &Stay) {
+        let target = &plan.targets[write.table];
         self.add(ids(target, write).map(|id| (id, stay.clone())));
-        self.add_choice(writer, write, &write.live);
+        self.add_choice(plan, write, &write.live);
 
         let parents = match write.operation {
             Operation::Delete => &mut self.undeleted,
             _ => &mut self.unrestored,
         };
-        for key in writer.all_keys() {
+        for key in plan.all_keys() {
             if key.parent_target == Some(write.table) && write.changes(&key.parent_columns) {
                 let values = write.live.with(write.row()).project(&key.parent_columns);
                 let parent = (key.constraint.referenced, target.stable_values(&values));
@@ -248,27 +256,25 @@ impl StayingRows {
     /// answer, and keeps their matches from returning.
     pub fn add_kept_choices(
         &mut self,
-        writer: &UndoWriter,
+        plan: &UndoPlan,
         later: &LaterEntries,
         writes: &[UndoWrite],
     ) {
-        let mut sources = writer.consent_sources_of(&writes[0]);
+        let mut sources = plan.consent_sources_of(&writes[0]);
         let Some(source) = sources.find(|one| one.rule.matches.is_some()) else {
             return;
         };
         let target = later.target;
         let deleted = later.deleted_rows(writes);
         for write in writes {
-            let stays_deleted =
-                write.is_deleted_since && (target.keeps_deletions || target.keeps_rows);
-            if stays_deleted
+            if write.is_deleted_since
                 || write
                     .kept
                     .iter()
                     .any(|name| source.rule.inputs.contains(name))
             {
                 let row = deleted.get(&target.key_text(&write.expected));
-                self.add_choice(writer, write, row.unwrap_or(&write.live));
+                self.add_choice(plan, write, row.unwrap_or(&write.live));
             }
         }
     }
@@ -276,8 +282,8 @@ impl StayingRows {
     /// If `write` belongs to the choices table of a mutual choice, such as `swipes`, prevents the
     /// undo from reinserting the match of the two people. `row` supplies their ids, which the write
     /// of an UPDATE may lack.
-    fn add_choice(&mut self, writer: &UndoWriter, write: &UndoWrite, row: &PackedRow) {
-        for source in writer.consent_sources_of(write) {
+    fn add_choice(&mut self, plan: &UndoPlan, write: &UndoWrite, row: &PackedRow) {
+        for source in plan.consent_sources_of(write) {
             let Some((table, columns)) = &source.rule.matches else {
                 continue;
             };

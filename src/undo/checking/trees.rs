@@ -5,18 +5,18 @@
 //! restoring it violates no constraint, but moves it into that branch. With materialized paths, as
 //! of treebeard, `00010002` is a child of `0001`, which counts its children in `numchild`.
 
-use super::confirmations::Confirmation;
 use crate::error::undo as errors;
 use crate::pg::catalog::quote_ident;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
-use crate::undo::planning::column::INTEGERS;
-use crate::undo::planning::target::UndoTarget;
-use crate::undo::planning::write::{UndoWrite, by_table};
+use crate::undo::model::column::INTEGERS;
+use crate::undo::model::confirmation::Confirmation;
+use crate::undo::model::findings::Warnings;
+use crate::undo::model::plan::UndoPlan;
+use crate::undo::model::target::UndoTarget;
+use crate::undo::model::write::{UndoWrite, by_table};
 use crate::undo::reading::activity::{ChangeSource, LogActivity};
-use crate::undo::warnings::SentWarnings;
-use crate::undo::writing::writer::UndoWriter;
 use pgrx::pg_sys::Oid;
 
 /// The trees whose structure a call changes. The states between a request's transactions need not
@@ -25,11 +25,11 @@ use pgrx::pg_sys::Oid;
 pub struct ChangedTrees(Vec<StoredTree>);
 
 impl ChangedTrees {
-    /// Remembers each tree that `writer` will change, and whether it is sound now. Call it before
+    /// Remembers each tree that `plan` will change, and whether it is sound now. Call it before
     /// each transaction's writes.
-    pub fn add(&mut self, writer: &UndoWriter) {
-        for (index, writes) in by_table(&writer.writes) {
-            let target = &writer.targets[index];
+    pub fn add(&mut self, plan: &UndoPlan) {
+        for (index, writes) in by_table(&plan.writes) {
+            let target = &plan.targets[index];
             if self.0.iter().all(|tree| tree.table != target.table.oid) {
                 self.0.extend(StoredTree::changed_by(target, writes));
             }
@@ -44,12 +44,12 @@ impl ChangedTrees {
     pub fn confirmations(
         &self,
         log: &LogActivity,
-        sent: &SentWarnings,
+        warnings: &mut Warnings,
         has_staying_row: impl Fn(Oid) -> bool,
     ) -> Vec<Confirmation> {
         let mut needed = Vec::new();
         for tree in &self.0 {
-            if !tree.was_broken(sent) {
+            if !tree.was_broken(warnings) {
                 continue;
             }
             let mut has_changed = has_staying_row(tree.table);
@@ -63,7 +63,10 @@ impl ChangedTrees {
                 },
             );
             if has_changed {
-                needed.push(Confirmation::of_tree(tree.table, &tree.name));
+                needed.push(Confirmation::Tree {
+                    table: tree.table,
+                    name: tree.name.clone(),
+                });
             }
         }
         needed
@@ -144,12 +147,12 @@ impl StoredTree {
 
     /// Checks whether the tree was sound before the writes, and is not now. Warns if it is sound
     /// neither before nor after them, because any further damage then goes unnoticed.
-    pub fn was_broken(&self, sent: &SentWarnings) -> bool {
+    pub fn was_broken(&self, warnings: &mut Warnings) -> bool {
         if self.is_sound() == Some(true) {
             return false;
         }
         if !self.was_sound {
-            sent.warn_once(errors::unchecked_tree(&self.name));
+            warnings.add(errors::unchecked_tree(&self.name));
         }
         self.was_sound
     }

@@ -7,7 +7,7 @@
 //! -1 as a new one. If `products.price` goes from 30 to 25 to 20, the 25 cancels out in either
 //! order, and the net change is from 30 to 20.
 
-use crate::undo::reading::packed_row::PackedRow;
+use crate::undo::model::packed_row::PackedRow;
 use std::collections::{BTreeMap, HashMap};
 
 /// The net change of one row. `before` is `None` for an inserted row, and `after` for a deleted

@@ -7,6 +7,7 @@ use super::{already_undone, log_tables};
 use crate::engines::audit::layout::EntryLayout;
 use crate::pg::query::Snapshot;
 use crate::pg::transaction;
+use crate::undo::model::context::UNDO_CONTEXT;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
@@ -19,7 +20,7 @@ pub enum ChangeSource {
 
 pub struct LogActivity<'a> {
     pub layout: &'a EntryLayout,
-    undone: HashSet<LoggedTransaction>,
+    pub undone: HashSet<LoggedTransaction>,
     /// The time of the earliest undone transaction.
     pub since: Option<i64>,
     call_start: i64,
@@ -52,6 +53,20 @@ impl<'a> LogActivity<'a> {
             Some(one) => already_undone::is_undone(self.layout.log.table, &one),
             None => false,
         }
+    }
+
+    /// Checks whether an undo wrote the entry. One that ran with the session's own context is
+    /// recognized only within its transaction.
+    pub fn is_of_undo(&self, entry: &UndoEntry) -> bool {
+        let context = entry.origin.context.as_deref();
+        let is_running =
+            || LoggedTransaction::of(&entry.origin).is_some_and(|one| one.is_running());
+        context.is_some_and(|context| context.starts_with(UNDO_CONTEXT))
+            || is_running()
+                && entry
+                    .moment
+                    .and_then(already_undone::time_undone_at)
+                    .is_some()
     }
 
     /// Calls `take` for each entry of `table` from `since` on that inserted or deleted a row,

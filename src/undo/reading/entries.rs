@@ -5,7 +5,6 @@
 //! id, that groups transactions. The entries to undo are read with the caller's privileges and
 //! policies. Most searches for other entries run as the log's owner.
 
-use super::packed_row::PackedRow;
 use crate::engines::audit::entry::{EntryOrigin, LogEntry, timestamp};
 use crate::engines::audit::key::KeyReader;
 use crate::engines::audit::layout::{EntryLayout, NEW, OLD, of_log};
@@ -20,6 +19,7 @@ use crate::pg::query::{self, Query, Repeated, Unpinned};
 use crate::pg::transaction::{self, subtransaction::attempt_unless_locked};
 use crate::pg::utf8::Utf8;
 use crate::text::template;
+use crate::undo::model::packed_row::PackedRow;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{Oid, TransactionId};
 use std::collections::{HashMap, HashSet};
@@ -60,6 +60,25 @@ impl LogPosition {
         LogPosition {
             id: entry.id.parse().ok().filter(|_| is_numbered),
             time: entry.origin.time,
+        }
+    }
+
+    /// Returns the place at which the current transaction's next entry will be, or an earlier one.
+    pub fn next(layout: &EntryLayout) -> LogPosition {
+        let mut id = None;
+        if layout.log.key_type() == KeyType::Integer {
+            let sql = layout.sql("SELECT coalesce(max(<entry_id>)::int8 + 1, 0) FROM ONLY <log> l");
+            let read = || query::values(Repeated::new(&sql, 1), &[]).pop();
+            id = layout.log.owner_switch().run(read);
+        }
+        let time = if layout.has_exact_times() {
+            transaction::clock()
+        } else {
+            transaction::start()
+        };
+        LogPosition {
+            id,
+            time: Some(time),
         }
     }
 
@@ -157,6 +176,13 @@ WHERE <is_later> AND ($3 IS NULL OR <operation>::text = $3) AND ";
 
 const HAS_TRANSACTION: &str = "
 SELECT true FROM ONLY <log> l WHERE <time> = $1 AND coalesce(<transaction>::text = $2, true) LIMIT 1";
+
+/// Finds an UPDATE from $1 on that has no actor, and changed a column with one of the names $2.
+const UPDATE_WITHOUT_ACTOR: &str = "
+SELECT true FROM ONLY <log> l <join_rows>
+WHERE <operation>::text = 'UPDATE' AND <actor> IS NULL AND (greatest(<happened_at>, <time>) >= $1) IS NOT FALSE
+  AND EXISTS (SELECT FROM unnest($2) name WHERE r.before -> name <> r.after -> name)
+  AND coalesce(<schema>::text = ANY ($3), true) AND ";
 
 /// Describes the log without its columns for the actor, the context and a row's previous key, so
 /// that the caller needs no SELECT privilege on these three.
@@ -329,6 +355,7 @@ pub fn record_ids(table: Oid, keys: &HashSet<String>) -> HashMap<String, String>
         let reader = KeyReader::of(&catalog::open(table));
         let mut ids = HashMap::new();
         for key in keys {
+            pgrx::check_for_interrupts!();
             ids.extend(reader.read(key).ids.into_iter().map(|id| (id, key.clone())));
         }
         ids
@@ -460,6 +487,37 @@ pub fn each_since(
             }
         })
     });
+}
+
+/// Checks whether an UPDATE without an actor, as migrations run them, has changed `column` in any
+/// row of the table from `since` on.
+pub fn has_backfill(log: &OpenLog, table: &ListedTable, column: &str, since: i64) -> bool {
+    let mappings = table.recording.iter().map(|one| one.mapping.clone());
+    let layout = EntryLayout::new(log.clone(), mappings.collect());
+    let sql = layout.sql(UPDATE_WITHOUT_ACTOR) + &layout.is_named(&table.aliases) + " LIMIT 1";
+
+    let names = table.timeline().columns.all_names(column, i64::MAX);
+    let schemas = table.aliases.iter().map(|one| one.identity.schema.clone());
+    let arguments = [
+        timestamp(Some(since).filter(|since| *since > i64::MIN)).into(),
+        names.into_iter().collect::<Vec<_>>().into(),
+        schemas.collect::<Vec<_>>().into(),
+    ];
+    let find = || query::is_true(&sql, &arguments);
+    log.owner_switch().run(find)
+}
+
+/// Returns the transactions that wrote entries with this context. Reads as the log's owner.
+pub fn transactions_of_context(layout: &EntryLayout, context: &str) -> HashSet<LoggedTransaction> {
+    let sql = sql(layout, &format!("SELECT <facts>, NULL, NULL {OF_CONTEXT}"));
+    let mut found = HashSet::new();
+    layout.log.owner_switch().run(|| {
+        query::for_each(&sql, &[Utf8(context.to_owned()).into()], |row| {
+            let entry = LogEntry::read(layout, row, PackedRow::parse);
+            found.extend(LoggedTransaction::of(&entry.origin).filter(|_| is_change(&entry)));
+        })
+    });
+    found
 }
 
 pub fn has_transaction(layout: &EntryLayout, name: &LoggedTransaction) -> bool {

@@ -15,8 +15,6 @@ const MOST_ENTRIES: usize = 100;
 /// The estimated size of an entry without its values.
 const ENTRY_BYTES: usize = 512;
 
-/// The default keeps nothing.
-#[derive(Default)]
 pub struct EntryCache {
     /// An entry and all entries of its transaction, by the id of that entry.
     transactions: RefCell<HashMap<String, (UndoEntry, Vec<UndoEntry>)>>,
@@ -24,10 +22,10 @@ pub struct EntryCache {
 }
 
 impl EntryCache {
-    pub fn for_revert() -> EntryCache {
+    pub fn new() -> EntryCache {
         EntryCache {
             free_bytes: Cell::new(MOST_BYTES),
-            ..EntryCache::default()
+            transactions: RefCell::default(),
         }
     }
 

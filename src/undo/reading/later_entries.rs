@@ -6,12 +6,12 @@
 //! one that it changed.
 
 use super::entries::{self, EntryPosition, LoggedTransaction, UndoEntry};
-use super::packed_row::PackedRow;
 use crate::engines::audit::Operation;
 use crate::engines::audit::layout::EntryLayout;
 use crate::engines::audit::scope::ListedTable;
-use crate::undo::planning::target::UndoTarget;
-use crate::undo::planning::write::UndoWrite;
+use crate::undo::model::packed_row::PackedRow;
+use crate::undo::model::target::UndoTarget;
+use crate::undo::model::write::UndoWrite;
 use std::collections::{HashMap, HashSet};
 
 pub struct LaterEntries<'a> {

@@ -4,9 +4,10 @@
 //! after the change. An image has the column names of its time. Times (`moment`) are in
 //! microseconds.
 
-use super::packed_row::PackedRow;
 use crate::engines::audit::scope::{ListedTable, LogScope};
 use crate::engines::audit::{self, Log};
+use crate::undo::model::packed_row::PackedRow;
+use crate::undo::model::target::UndoTarget;
 use std::rc::Rc;
 
 /// Returns the tables that are currently audited in `log`, without their partitions, in OID order.
@@ -101,6 +102,33 @@ impl ListedTable {
                 .collect();
             Some(self.with_current_names(image, moment).with(&values))
         })
+    }
+
+    /// Returns the columns that an entry from `moment` has overwritten or deleted, and that were
+    /// dropped since. A migration may have converted `is_private` to `visibility`, which an undo
+    /// cannot know.
+    pub fn dropped_changes(
+        &self,
+        target: &UndoTarget,
+        [old, new]: [Option<&PackedRow>; 2],
+        moment: i64,
+    ) -> Vec<String> {
+        let columns = &self.timeline().columns;
+        let version = columns.version(moment);
+        let Some(old) = old.filter(|_| version < columns.present()) else {
+            return Vec::new();
+        };
+
+        let mut dropped = Vec::new();
+        for (name, value) in old.iter() {
+            let is_changed = new.map_or(Some("null"), |new| new.get(name)) != Some(value);
+            let present_name = columns.name(name.to_owned(), version, columns.present());
+            // An excluded column has no present name in the log either, but it still exists.
+            if is_changed && present_name.is_none() && !target.columns.contains_key(name) {
+                dropped.push(name.to_owned());
+            }
+        }
+        dropped
     }
 
     /// Returns those of `columns`, given by their current names, that were already audited at

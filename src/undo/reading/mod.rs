@@ -1,7 +1,7 @@
-//! The first step of an undo: reads the audit log.
+//! Reads the audit log.
 //!
-//! [`entries`] loads the log's rows for a transaction, unless it is [`already_undone`], and keeps
-//! their old and new values as [`packed_row`]s. [`log_tables`] translates them to the current
+//! [`entries`] loads the log's rows for a transaction.
+//! [`log_tables`] translates their values to the current
 //! column names. [`later_entries`] searches for the changes of other transactions, and
 //! [`responsible`] finds the entries that a revert reports as being in its way.
 //! [`waiting_entries`] finds those that count as erased, because their person was deleted.
@@ -15,7 +15,6 @@ pub mod entry_cache;
 pub mod entry_list;
 pub mod later_entries;
 pub mod log_tables;
-pub mod packed_row;
 pub mod responsible;
 pub mod used_entries;
 pub mod waiting_entries;

@@ -7,11 +7,11 @@
 use super::activity::{ChangeSource, LogActivity};
 use super::entries::{EntryPosition, UndoEntry};
 use super::log_tables;
-use super::packed_row::PackedRow;
 use crate::engines::audit::layout::EntryLayout;
 use crate::pg::catalog::constraints;
 use crate::pg::query::{self, Unpinned};
-use crate::undo::planning::stay::{Stay, StayCause, address_of};
+use crate::undo::model::packed_row::PackedRow;
+use crate::undo::model::stay::{Stay, StayCause, address_of};
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::rc::Rc;

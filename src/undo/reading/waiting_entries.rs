@@ -7,7 +7,6 @@
 //! Her entries are usable only by an undo that restores her too, which cancels her erasure. A
 //! marked person is restored when the undo's UPDATE removes her mark.
 
-use super::packed_row::PackedRow;
 use super::{entries, log_tables};
 use crate::engines::audit::Operation;
 use crate::engines::audit::layout::EntryLayout;
@@ -16,7 +15,8 @@ use crate::engines::audit::waiting::{self, WaitingPerson};
 use crate::engines::person::starts::preview;
 use crate::error::{self, undo as errors};
 use crate::pg::query::Snapshot;
-use crate::undo::planning::target::UndoTarget;
+use crate::undo::model::packed_row::PackedRow;
+use crate::undo::model::target::UndoTarget;
 use pgrx::pg_sys::Oid;
 use std::cell::RefCell;
 use std::collections::{HashMap, HashSet};

@@ -7,14 +7,15 @@
 //! row is recognized by the values of its last INSERT, because it may have been edited since.
 
 use super::overview::RequestOverview;
+use crate::engines::audit::image::JSON_NULL;
 use crate::engines::audit::{Operation, has_pseudonym};
-use crate::undo::planning::target::UndoTarget;
-use crate::undo::planning::write::{UndoWrite, by_table};
+use crate::undo::model::packed_row::PackedRow;
+use crate::undo::model::plan::UndoPlan;
+use crate::undo::model::target::UndoTarget;
+use crate::undo::model::write::{UndoWrite, by_table};
+use crate::undo::planning::transaction::{PlannedTable, Undo};
 use crate::undo::reading::later_entries::LaterEntries;
-use crate::undo::reading::packed_row::PackedRow;
-use crate::undo::transaction::{PlannedTable, Undo};
-use crate::undo::writing::bookkeeping;
-use crate::undo::writing::writer::UndoWriter;
+use crate::undo::writing::trial;
 use std::collections::{HashMap, HashSet};
 use std::slice;
 
@@ -38,24 +39,24 @@ impl RevertedRows {
         &mut self,
         undo: &Undo,
         planned: &[PlannedTable],
-        writer: &mut UndoWriter,
+        plan: &mut UndoPlan,
         overview: &RequestOverview,
         position: usize,
     ) -> Vec<UndoWrite> {
         let mut states = Vec::new();
-        for (index, own) in by_table(&writer.writes) {
-            let later = undo.later_entries(&planned[index], &writer.targets[index]);
-            states.extend(self.states(writer, &later, own, overview, position));
+        for (index, own) in by_table(&plan.writes) {
+            let later = undo.later_entries(&planned[index], &plan.targets[index]);
+            states.extend(self.states(plan, &later, own, overview, position));
         }
 
         let mut reverted = Vec::new();
-        for (write, state) in std::mem::take(&mut writer.writes).into_iter().zip(states) {
+        for (write, state) in std::mem::take(&mut plan.writes).into_iter().zip(states) {
             match state {
-                RowState::NotReverted => writer.writes.push(write),
+                RowState::NotReverted => plan.writes.push(write),
                 RowState::Reverted => reverted.push(write),
                 RowState::LacksReference(update) => {
                     reverted.push(write);
-                    writer.writes.push(*update);
+                    plan.writes.push(*update);
                 }
             }
         }
@@ -65,7 +66,7 @@ impl RevertedRows {
     /// Returns the state of each of one table's `writes`.
     fn states(
         &mut self,
-        writer: &UndoWriter,
+        plan: &UndoPlan,
         later: &LaterEntries,
         writes: &[UndoWrite],
         overview: &RequestOverview,
@@ -131,7 +132,7 @@ impl RevertedRows {
                 self.0.extend(overview.row_number(position, target, write));
                 states[index] = RowState::Reverted;
             } else {
-                states[index] = state_of_reinserted(writer, write, &first_version, live);
+                states[index] = state_of_reinserted(plan, write, &first_version, live);
             }
         }
         states
@@ -153,7 +154,7 @@ impl StampedColumns {
     ) -> PackedRow {
         let mut names = differences(target, original, &row);
         names.retain(|name| {
-            let probe = || bookkeeping::probe(target, &[original], slice::from_ref(name), name)[0];
+            let probe = || trial::probe(target, &[original], slice::from_ref(name), name)[0];
             target.columns[name].bookkeeping.is_some()
                 && *self.0.entry(name.clone()).or_insert_with(probe)
         });
@@ -175,19 +176,19 @@ fn may_exist_as_original(target: &UndoTarget, write: &UndoWrite) -> bool {
 /// Compares the `first_version` of the `live` row with the one that an INSERT would write. That can
 /// differ from the original, if an older transaction of the request has also changed the row.
 fn state_of_reinserted(
-    writer: &UndoWriter,
+    plan: &UndoPlan,
     write: &UndoWrite,
     first_version: &PackedRow,
     live: PackedRow,
 ) -> RowState {
-    let target = &writer.targets[write.table];
+    let target = &plan.targets[write.table];
     if differences(target, &write.wanted, &live).is_empty() {
         return RowState::Reverted;
     }
 
     let mut different = differences(target, &write.wanted, first_version);
     let is_nulled = |name: &String| {
-        first_version.get(name) == Some("null") && writer.is_nulled_with_parent(write.table, name)
+        first_version.get(name) == Some("null") && plan.is_nulled_with_parent(write.table, name)
     };
     if !different.iter().all(is_nulled) {
         return RowState::NotReverted;
@@ -199,7 +200,7 @@ fn state_of_reinserted(
     }
 
     // Without `target_type`, the checks could not tell which table `target_id` references.
-    let references = writer.assumed_keys.iter();
+    let references = plan.assumed_keys.iter();
     let own = references.filter(|key| key.child_target == Some(write.table));
     let unchanged = own
         .flat_map(|key| key.child_columns.clone())
@@ -220,6 +221,8 @@ fn state_of_reinserted(
 fn differences(target: &UndoTarget, wanted: &PackedRow, live: &PackedRow) -> Vec<String> {
     wanted
         .iter()
+        // Entries of releases up to 0.13.0 have an unmarked `null` for JSON's null too.
+        .filter(|(name, value)| *value != "null" || live.get(name) != Some(JSON_NULL))
         .filter(|(name, value)| live.get(name) != Some(value) && target.is_restored_exactly(name))
         .map(|(name, _)| name.to_owned())
         .collect()

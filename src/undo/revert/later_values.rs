@@ -5,26 +5,25 @@
 //! as `subject_id` and `subject_type`, stay together. A *write* is the statement that reverts one
 //! row for one transaction, and a value's *original* is its state before the request.
 
-use super::json_keys::{self, KeyMerge, KeyPath};
 use super::overview::RequestOverview;
 use crate::engines::audit::Operation;
 use crate::pg::catalog::triggers;
-use crate::undo::checking::staying::StayingRows;
-use crate::undo::planning::stay::{Stay, StayCause, StayReason};
-use crate::undo::planning::target::{UndoRowId, UndoTarget};
-use crate::undo::planning::write::UndoWrite;
+use crate::undo::checking::staying::{JsonKeys, StayingRows};
+use crate::undo::model::json_keys::{self, KeyMerge, KeyPath};
+use crate::undo::model::packed_row::PackedRow;
+use crate::undo::model::stay::{Stay, StayCause, StayReason};
+use crate::undo::model::target::{UndoRowId, UndoTarget};
+use crate::undo::model::write::UndoWrite;
 use crate::undo::reading::later_entries::LaterEntries;
-use crate::undo::reading::packed_row::PackedRow;
-use crate::undo::writing::bookkeeping;
+use crate::undo::writing::trial;
 use pgrx::pg_sys;
 use serde_json::Value;
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 #[derive(Default)]
 struct KeptValues {
     stays: Vec<Stay>,
-    /// The keys that stay in each `jsonb` column.
-    paths: HashMap<String, Vec<KeyPath>>,
+    paths: JsonKeys,
 }
 
 /// Remembers the values that stay. They also stay while the older transactions of the request are
@@ -99,11 +98,12 @@ impl LaterValues {
                     known.stays.push(stay.clone());
                 }
             }
-            for (name, path) in staying.json_keys_of(&row) {
-                let paths = known.paths.entry(name.clone()).or_default();
-                if !paths.contains(path) {
-                    paths.push(path.clone());
-                }
+            for (name, paths) in staying.json_keys_of(&row).into_iter().flatten() {
+                known
+                    .paths
+                    .entry(name.clone())
+                    .or_default()
+                    .extend(paths.iter().cloned());
             }
             if !known.stays.is_empty() || !known.paths.is_empty() {
                 carried.push((row, known));
@@ -175,7 +175,7 @@ impl LaterValues {
         let is_changed = |write: &UndoWrite| {
             write.changed.contains(name)
                 || write.has_erased_value(name)
-                || may_have_paths && !self.kept_paths(target, write, name).is_empty()
+                || may_have_paths && self.kept_paths(target, write, name).is_some()
         };
         let mut changed: Vec<_> = updates
             .iter_mut()
@@ -189,17 +189,20 @@ impl LaterValues {
         {
             let rows: Vec<_> = changed.iter().map(|write| &write.expected).collect();
             let columns = std::slice::from_ref(name);
-            let mut is_set = bookkeeping::probe(target, &rows, columns, name).into_iter();
+            let mut is_set = trial::probe(target, &rows, columns, name).into_iter();
             changed.retain(|_| is_set.next() == Some(false));
         }
         changed
     }
 
-    fn kept_paths(&self, target: &UndoTarget, write: &UndoWrite, name: &str) -> &[KeyPath] {
+    fn kept_paths(
+        &self,
+        target: &UndoTarget,
+        write: &UndoWrite,
+        name: &str,
+    ) -> Option<&BTreeSet<KeyPath>> {
         let known = self.rows.get(&target.id_of(&write.wanted));
-        known
-            .and_then(|known| known.paths.get(name))
-            .map_or(&[], Vec::as_slice)
+        known?.paths.get(name)
     }
 
     /// Makes the write revert only those keys of a `jsonb` object that nobody has changed since.
@@ -216,7 +219,12 @@ impl LaterValues {
         let [Some(before), Some(after), Some(live)] = documents else {
             return false;
         };
-        let mut merge = KeyMerge::keeping(self.kept_paths(target, write, name));
+        // The parsed documents do not tell SQL NULL from JSON's null.
+        if live.is_null() {
+            return false;
+        }
+        let kept = self.kept_paths(target, write, name).cloned();
+        let mut merge = KeyMerge::keeping(kept.unwrap_or_default());
         let merged = merge.revert(&before, &after, original, &live);
         if merge.has_conflict && !target.group_of(name).is_empty() {
             return false;
@@ -232,7 +240,9 @@ impl LaterValues {
             // changed other keys.
             omit(target, write, &stay);
         } else {
-            write.wanted.set(name, &merged.to_string());
+            if !merged.is_null() {
+                write.wanted.set(name, &merged.to_string());
+            }
             write.expected = write.expected.with(&write.live.project(&stay.columns));
             write.changed.retain(|other| other != name);
             forget_generated_values(target, write);

@@ -4,18 +4,17 @@
 //! mistake changed `visibility` and `language` of a note, and the language has changed again, one
 //! line has `{language}` and `changed since`, and another `{visibility}` and `partly reverted`.
 
+use super::attempt::UndoResult;
 use crate::engines::audit::Operation;
-use crate::undo::call::UndoResult;
-use crate::undo::checking::confirmations::ConfirmedSubject;
 use crate::undo::checking::consent::ConsentEffect;
-use crate::undo::outcome::UndoneRow;
-use crate::undo::planning::stay::{Stay, StayReason};
+use crate::undo::model::confirmation::Confirmation;
+use crate::undo::model::findings::Inexactness;
+use crate::undo::model::outcome::UndoneRow;
+use crate::undo::model::request::PARTIAL;
+use crate::undo::model::stay::{Stay, StayReason};
 use crate::undo::reading::responsible::ResponsibleEntry;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::rc::Rc;
-
-/// The confirmation that is needed if anything stays.
-pub const PARTIAL: &str = "partial";
 
 #[derive(Clone)]
 pub struct RevertLine {
@@ -97,30 +96,68 @@ fn written_lines(result: &UndoResult) -> Vec<RevertLine> {
         .consents
         .iter()
         .filter(|change| change.effect != ConsentEffect::StillMissing)
-        .map(|change| (change.row.id.table, &change.row.key))
+        .map(|change| (change.row.table, &change.row_key))
         .collect();
+    let mut shown = HashSet::new();
     for confirmation in &result.confirmations {
-        let is_concerned = |index: &usize| match confirmation.subject {
-            ConfirmedSubject::Consents(_) => {
-                consenting.contains(&(rows[*index].table_id, &rows[*index].key))
+        let item = confirmation.item();
+        let is_concerned = |row: &UndoneRow| match confirmation {
+            Confirmation::Consents(_) => consenting.contains(&(row.table_id, &row.key)),
+            Confirmation::Tree { table, .. } => row.table_id == *table,
+            Confirmation::Inexact(one) => {
+                one.is_of_whole_call || row.table_id == one.table && one.rows.contains_key(&row.key)
             }
-            ConfirmedSubject::Tree { table, .. } => rows[*index].table_id == table,
         };
-        let concerned: Vec<_> = (0..rows.len()).filter(is_concerned).collect();
-        let mut free = concerned.clone();
-        free.retain(|index| lines[*index].confirm_with.is_none());
-        if free.is_empty()
-            && let Some(index) = concerned.first()
-        {
-            free.push(lines.len());
-            lines.push(lines[*index].clone());
+
+        let mut first = None;
+        for (index, row) in rows.iter().enumerate().filter(|(_, row)| is_concerned(row)) {
+            pgrx::check_for_interrupts!();
+            first.get_or_insert(index);
+            let line = &mut lines[index];
+            if *line.confirm_with.get_or_insert_with(|| item.clone()) == item
+                && !shown.contains(&item)
+            {
+                shown.insert(item.clone());
+            }
+            if let Confirmation::Inexact(one) = confirmation
+                && let Some(Some(stay)) = one.rows.get(&row.key)
+            {
+                line.later = result.responsible.last_of(&[stay]);
+            }
         }
 
-        for index in free {
-            lines[index].confirm_with = Some(confirmation.revert_item());
+        if let Some(index) = first.filter(|_| shown.insert(item.clone())) {
+            lines.push(RevertLine {
+                confirm_with: Some(item.clone()),
+                ..lines[index].clone()
+            });
+        }
+        if let Confirmation::Inexact(one) = confirmation {
+            lines.extend(unwritten_lines(one, &rows, &item));
         }
     }
     lines
+}
+
+/// Returns a line for each inexact row that was not written, such as one whose only changed column
+/// was dropped, or one that a trigger changes.
+fn unwritten_lines(inexact: &Inexactness, written: &[&UndoneRow], item: &str) -> Vec<RevertLine> {
+    let own = written.iter().filter(|row| row.table_id == inexact.table);
+    let written_keys: HashSet<_> = own.map(|row| &row.key).collect();
+    let keys = inexact
+        .rows
+        .keys()
+        .filter(|key| !written_keys.contains(key));
+    keys.map(|key| RevertLine {
+        table: inexact.name.clone(),
+        key: key.clone(),
+        action: "update",
+        columns: inexact.column.iter().cloned().collect(),
+        outcome: "inexact",
+        later: None,
+        confirm_with: Some(item.to_owned()),
+    })
+    .collect()
 }
 
 /// Describes what stays for a DETAIL, as in `public.notes (language): changed since, 2 rows`.

@@ -11,18 +11,20 @@ use crate::engines::audit::layout::EntryLayout;
 use crate::engines::audit::{Operation, table_name};
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::{columns, lookup};
-use crate::undo::arguments::{UndoArguments, UndoRequest};
 use crate::undo::assumed::AssumedKeys;
-use crate::undo::checking::conflicts::Conflicts;
-use crate::undo::checking::erased::parent_of;
-use crate::undo::planning::target::{ParentKey, UndoRowId, UndoTarget};
-use crate::undo::planning::write::{UndoWrite, by_table};
+use crate::undo::checking::family::{InsertedRows, TargetFamily};
+use crate::undo::model::catalog::{Catalog, CatalogCache};
+use crate::undo::model::findings::Findings;
+use crate::undo::model::packed_row::PackedRow;
+use crate::undo::model::plan::UndoPlan;
+use crate::undo::model::request::UndoRequest;
+use crate::undo::model::target::{UndoRowId, UndoTarget};
+use crate::undo::model::write::UndoWrite;
+use crate::undo::planning::arguments::UndoArguments;
+use crate::undo::planning::transaction::Undo;
 use crate::undo::reading::entries::LoggedTransaction;
 use crate::undo::reading::entry_cache::EntryCache;
 use crate::undo::reading::log_tables;
-use crate::undo::reading::packed_row::PackedRow;
-use crate::undo::transaction::Undo;
-use crate::undo::writing::writer::UndoWriter;
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::rc::Rc;
@@ -54,35 +56,28 @@ impl RequestOverview {
         let mut positions = HashMap::new();
         let mut assumed = AssumedKeys::new(layout.log.table, log_tables::all(&layout.log));
 
-        // The revert itself plans each transaction again, and sends the warnings then.
-        let mut writer = UndoWriter::default();
-        writer.sent.hold();
+        // The revert itself plans each transaction again, and collects the findings then.
+        let mut findings = Findings::default();
+        let mut catalog = CatalogCache::default();
         for (position, entry) in entry_ids.iter().enumerate() {
-            let mut conflicts = Conflicts::default();
-            let found = Undo::read(
+            let (undo, entries) = Undo::read(
                 layout,
                 request,
                 arguments,
                 cache,
                 entry,
-                &mut conflicts,
-                &writer.sent,
+                &mut findings.warnings,
             );
-            let Some((undo, entries)) = found else {
-                continue;
-            };
             positions.insert(undo.transaction.clone(), position);
-            let tables = undo.changed_tables(&entries);
-            writer.begin(&tables);
-            changed.extend(tables);
-            undo.plan(&mut writer, entries, arguments);
+            changed.extend(undo.changed_tables(&entries));
+            let (plan, _) = undo.plan(entries, arguments, &mut catalog, &[], &mut findings);
 
-            assumed.add(&undo, &mut writer);
+            assumed.add(&undo, &plan);
             if has_target {
-                inserted.add(&writer);
+                inserted.add(&plan, &assumed.foreign_keys(&[]));
             }
             if entry_ids.len() > 1 {
-                originals.add(&writer, position);
+                originals.add(&plan, position);
             }
         }
 
@@ -97,7 +92,7 @@ impl RequestOverview {
                 &names,
             ));
         }
-        require_nullable_keys(&writer, &mut assumed, arguments);
+        require_nullable_keys(&catalog.for_tables(&[]), &mut assumed, arguments);
         originals.forget_single_writes();
         RequestOverview {
             target,
@@ -145,17 +140,13 @@ impl RequestOverview {
 }
 
 /// Raises 22023 if an item `set null` of the argument `confirm` is no nullable key.
-fn require_nullable_keys(
-    writer: &UndoWriter,
-    assumed: &mut AssumedKeys,
-    arguments: &UndoArguments,
-) {
+fn require_nullable_keys(catalog: &Catalog, assumed: &mut AssumedKeys, arguments: &UndoArguments) {
     for (table, name) in &arguments.set_null {
-        let mut keys = writer.keys.iter();
+        let mut keys = catalog.keys.iter();
         let is_key = keys
             .any(|key| key.constraint.table == *table && key.child_columns.contains(name))
             || assumed
-                .references_of(*table, writer)
+                .references_of(*table, catalog)
                 .iter()
                 .any(|one| one.columns.contains(name));
         if !is_key || columns::named(*table, name).is_none_or(|column| column.refuses_null()) {
@@ -201,10 +192,10 @@ struct Originals {
 
 impl Originals {
     /// Adds the writes of a transaction that is older than all added before.
-    fn add(&mut self, writer: &UndoWriter, position: usize) {
+    fn add(&mut self, plan: &UndoPlan, position: usize) {
         let mut earlier_keys = Vec::new();
-        for write in &writer.writes {
-            let target = &writer.targets[write.table];
+        for write in &plan.writes {
+            let target = &plan.targets[write.table];
             if target.key.is_empty() {
                 continue;
             }
@@ -242,85 +233,5 @@ impl Originals {
         for row in self.rows.iter_mut().filter(|row| row.writes == 1) {
             row.values = None;
         }
-    }
-}
-
-/// The rows that the request inserted into the target, and their inserted descendants.
-#[derive(Default)]
-pub struct TargetFamily {
-    target: Option<Oid>,
-    rows: HashSet<UndoRowId>,
-    keys: HashSet<ParentKey>,
-}
-
-impl TargetFamily {
-    /// Checks whether an inserted row must stay if its inserted `parent` does. An imported
-    /// question's link to a tag stays with the question, but not with the tag, or one reused tag
-    /// would keep the whole import. A row of the target stays with no parent, or a comment on one
-    /// imported page would keep its ancestors, and with them all other pages.
-    pub fn follows(&self, row: &UndoRowId, parent: &ParentKey) -> bool {
-        Some(row.table) != self.target && (!self.rows.contains(row) || self.keys.contains(parent))
-    }
-}
-
-/// All rows that the request inserted, each with the keys by which others can reference it.
-#[derive(Default)]
-struct InsertedRows {
-    rows: Vec<(UndoRowId, Vec<ParentKey>)>,
-    /// The indexes in `rows` of the rows that reference each key.
-    children: HashMap<ParentKey, Vec<usize>>,
-}
-
-impl InsertedRows {
-    fn add(&mut self, writer: &UndoWriter) {
-        for (index, own) in by_table(&writer.writes) {
-            let target = &writer.targets[index];
-            let keys = writer.all_keys();
-            let outgoing: Vec<_> = keys
-                .clone()
-                .filter(|key| target.relatives.contains(&key.constraint.table))
-                .collect();
-            let incoming: HashSet<_> = keys
-                .filter(|key| target.relatives.contains(&key.constraint.referenced))
-                .map(|key| (key.constraint.referenced, &key.parent_columns))
-                .collect();
-
-            for write in own.iter().filter(|one| one.operation == Operation::Delete) {
-                pgrx::check_for_interrupts!();
-                let row = &write.expected;
-                for key in &outgoing {
-                    if let Some(values) = parent_of(key, |name| row.get(name)) {
-                        let parent = (key.constraint.referenced, values);
-                        self.children
-                            .entry(parent)
-                            .or_default()
-                            .push(self.rows.len());
-                    }
-                }
-                let own_keys = incoming
-                    .iter()
-                    .map(|(table, columns)| (*table, row.project(columns)));
-                self.rows.push((target.id_of(row), own_keys.collect()));
-            }
-        }
-    }
-
-    fn family_of(mut self, target: Option<Oid>) -> TargetFamily {
-        let mut family = TargetFamily {
-            target,
-            ..TargetFamily::default()
-        };
-        let mut pending: Vec<_> = (0..self.rows.len())
-            .filter(|index| Some(self.rows[*index].0.table) == target)
-            .collect();
-        while let Some(index) = pending.pop() {
-            let (row, keys) = &mut self.rows[index];
-            family.rows.insert(row.clone());
-            for key in keys.drain(..) {
-                pending.extend(self.children.remove(&key).unwrap_or_default());
-                family.keys.insert(key);
-            }
-        }
-        family
     }
 }

@@ -1,4 +1,4 @@
-//! Leaves a transaction or a whole request as it is, if none of its changes to the revert's
+//! Keeps a transaction or a whole request as it is, if none of its changes to the revert's
 //! *target* can be reverted. The target is the table that the request was about.
 //!
 //! A transaction deletes a recording, and takes its id off a playlist. If the recording cannot be
@@ -6,34 +6,34 @@
 //! inserted or deleted, only they count, because its updates are then mostly consequences, such as
 //! the new positions of a deleted page's siblings.
 
-use crate::undo::outcome::{ChangeWeight, UndoneRow};
-use crate::undo::planning::stay::{Stay, StayReason, joined_causes};
-use crate::undo::writing::writer::UndoWriter;
+use crate::undo::model::outcome::{ChangeWeight, UndoneRow};
+use crate::undo::model::plan::UndoPlan;
+use crate::undo::model::stay::{Stay, StayReason, joined_causes};
 use pgrx::pg_sys::Oid;
 
-/// Returns the reason for leaving a transaction whole, if there is one. `rows` are those of its
-/// rows that will not be written, and `writer` has the others. `target` is `None` for the log.
-pub fn obstacle(target: Option<Oid>, rows: &[UndoneRow], writer: &UndoWriter) -> Option<Stay> {
+/// Returns the reason for keeping a transaction whole, if there is one. `rows` are those of its
+/// rows that will not be written, and `plan` has the others. `target` is `None` for the log.
+pub fn obstacle(target: Option<Oid>, rows: &[UndoneRow], plan: &UndoPlan) -> Option<Stay> {
     let target = target?;
     if !rows.iter().any(|row| row.table_id == target) {
         return None;
     }
-    let writes = writer.writes.iter();
-    let own = writes.filter(|write| writer.targets[write.table].table.oid == target);
+    let writes = plan.writes.iter();
+    let own = writes.filter(|write| plan.targets[write.table].table.oid == target);
     let written = own
-        .map(|write| UndoneRow::written(writer, write).weight)
+        .map(|write| UndoneRow::written(plan, write).weight)
         .max();
     obstacle_among(target, rows, written)
 }
 
 /// Applies the rule to the result of a whole call. Returns true if it has marked all written `rows`
 /// as staying, so that their writes must be rolled back.
-pub fn leave_call(target: Option<Oid>, rows: &mut [UndoneRow]) -> bool {
+pub fn keep_whole_call(target: Option<Oid>, rows: &mut [UndoneRow]) -> bool {
     let Some(stay) = target.and_then(|target| obstacle_among(target, rows, None)) else {
         return false;
     };
     for row in rows.iter_mut().filter(|row| row.is_written) {
-        row.leave(&stay);
+        row.mark_staying(&stay);
     }
     true
 }

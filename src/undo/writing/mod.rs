@@ -1,13 +1,12 @@
-//! The fourth step of an undo: changes the rows.
+//! Changes the rows.
 //!
-//! The [`writer`] owns the planned writes, and calls the checks before and after them.
-//! [`constraints`] finds the dependencies between the writes, [`schedule`] orders them, and
-//! [`statements`] runs them. [`bookkeeping`] supplies the values of columns such as `updated_at`.
-//! [`rollup_limits`] delays the rollups that a CHECK constraint reads.
+//! The [`writer`] runs a plan. [`constraints`] finds the dependencies between its writes,
+//! [`schedule`] orders them, and [`statements`] runs them. [`missing_values`] explains a NOT NULL
+//! violation. A [`trial`] is an UPDATE that only shows what a trigger does.
 
-pub mod bookkeeping;
-pub mod constraints;
-pub mod rollup_limits;
+mod constraints;
+pub mod missing_values;
 pub mod schedule;
-pub mod statements;
+mod statements;
+pub mod trial;
 pub mod writer;

@@ -1,5 +1,4 @@
-//! Orders the writes of an undo, and combines them into few statements. Contains no calls to
-//! PostgreSQL.
+//! Orders the writes of an undo, and combines them into few statements.
 //!
 //! A *write* changes one row, and is identified by its index. A *group* is the writes that one
 //! INSERT, UPDATE or DELETE command can perform. Lower groups go first if they can. An *edge* says
@@ -9,6 +8,7 @@
 //! number, one is first *parked* at a temporary value. If rows of `teams` and `users` reference
 //! each other, their commands are merged into one statement.
 
+use crate::undo::model::check_for_interrupts;
 use std::collections::{BTreeMap, HashSet};
 
 /// The reason for which one write must not come after another.
@@ -85,6 +85,7 @@ pub fn with_dependents<'a>(
         dependents.entry(edge.first).or_default().push(edge.then);
     }
     while let Some(write) = first.pop() {
+        check_for_interrupts();
         found.insert(write);
         first.extend(dependents.remove(&write).unwrap_or_default());
     }
@@ -108,6 +109,7 @@ impl<'a> Graph<'a> {
         };
 
         for (number, &Edge { first, then, .. }) in edges.iter().enumerate() {
+            check_for_interrupts();
             graph.leaving[first].push(number);
             graph.arriving[then].push(number);
             graph.waits[then] += 1;
@@ -143,6 +145,7 @@ impl<'a> Graph<'a> {
     }
 
     fn satisfy_edges(&mut self, write: usize, is_met: impl Fn(EdgeKind) -> bool) {
+        check_for_interrupts();
         for &number in &self.leaving[write] {
             let Edge { then, kind, .. } = self.edges[number];
             if !is_met(kind) || !self.is_pending[number] {
@@ -211,6 +214,7 @@ impl<'a> Graph<'a> {
         let mut is_left = vec![true; self.groups.len()];
         let mut to_check = Vec::from_iter(0..self.groups.len());
         while let Some(write) = to_check.pop() {
+            check_for_interrupts();
             if ins[write] > 0 && outs[write] > 0 || !is_left[write] {
                 continue;
             }

@@ -5,15 +5,15 @@
 //! the same table, operation and columns. It reads their values as JSON from the relation
 //! `undo_rows`.
 
-use super::constraints::UniqueIndex;
 use super::schedule::{self, Edge, UndoStep};
 use crate::engines::audit::Operation;
 use crate::pg::catalog::{ident_list, quote_ident};
 use crate::pg::query::{self, Repeated};
 use crate::pg::rows::argument_rows::with_argument_rows;
-use crate::undo::planning::target::UndoTarget;
-use crate::undo::planning::write::UndoWrite;
-use crate::undo::reading::packed_row::PackedRow;
+use crate::undo::model::packed_row::PackedRow;
+use crate::undo::model::target::UndoTarget;
+use crate::undo::model::unique_index::UniqueIndex;
+use crate::undo::model::write::UndoWrite;
 use pgrx::prelude::*;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::rc::Rc;
@@ -248,8 +248,8 @@ impl UndoCommand<'_> {
 
         let value = |name: &String| {
             let column = &target.columns[name];
-            // The log stores both SQL NULL and JSON null as `null`, which is read back as SQL NULL.
-            // In a NOT NULL column it must have been JSON null, so write that.
+            // Entries of releases up to 0.13.0 do not mark JSON's null, so it is read back as SQL
+            // NULL. In a NOT NULL column it must have been JSON's null, so write that.
             if column.is_json() && !column.is_nullable {
                 format!("coalesce(v.{}, 'null')", quote_ident(name))
             } else {

@@ -27,7 +27,7 @@ BEGIN
     PERFORM test.equal(count(*), 1) FROM audit_feed('parcels', context => repeat('ä', 500));
     PERFORM test.equal(array_agg(key), '{-1}') FROM audit_feed('parcels', operation => 'DELETE');
     PERFORM test.equal(array_agg(key), '{-1}') FROM audit_feed(log, operation => 'DELETE');
-    PERFORM test.fails(format('SELECT undo_changes(%L, context => ''unknown'')', log), '22023', 'unknown');
+    PERFORM test.fails(format('SELECT revert_changes(%L, context => ''unknown'')', log), '22023', 'unknown');
     PERFORM test.holds(n - before < 50, format('read %s entries', n - before)) FROM rows_read;
 END $$;
 CALL reads_few_entries(:'log');

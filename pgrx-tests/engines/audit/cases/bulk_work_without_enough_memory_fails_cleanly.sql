@@ -29,7 +29,7 @@ SELECT format('COPY (SELECT WHERE false) TO PROGRAM %L', format('prlimit --pid %
 BEGIN;
 SELECT test.holds(outcome(statement) IN ('00000', '53200'), statement) FROM unnest(ARRAY[
     $$UPDATE prices SET cents = 2 WHERE id > 2000$$,
-    $$SELECT community_core.undo_changes('prices', context => 'import')$$,
+    $$SELECT community_core.revert_changes('prices', context => 'import')$$,
     $$SELECT community_core.erase_audit_actor('7')$$,
     $$SELECT community_core.erase_audit_record('pages', '1')$$]) AS statement;
 ROLLBACK;

@@ -12,8 +12,8 @@ DELETE FROM shelves;
 SELECT 'DELETE FROM users WHERE id = ' || id FROM users \gexec
 
 -- A row may lose its key to a deleted shelf, but not the key by which the erasure will find it.
-SELECT undo_changes('books', entry => entry, keep_later => '{books.shelf_id}') FROM audit_feed('books') WHERE key = '1' AND operation = 'DELETE';
-SELECT test.fails(format($$SELECT undo_changes('books', entry => %L, keep_later => '{books.user_id}')$$, entry), '55000', 'erasure is waiting')
+SELECT revert_changes('books', entry => entry, confirm => '{partial, set null books.shelf_id}') FROM audit_feed('books') WHERE key = '1' AND operation = 'DELETE';
+SELECT test.fails(format($$SELECT revert_changes('books', entry => %L, confirm => '{partial, set null books.user_id}')$$, entry), '55000', 'erasure')
 FROM audit_feed('books') WHERE key = '2' AND operation = 'DELETE';
 SELECT test.equal(array_agg(id), '{1}') FROM books;
 
@@ -23,7 +23,7 @@ CREATE ROLE :clerk;
 GRANT ALL ON users, diaries, pages TO :clerk;
 GRANT SELECT ON audit_log TO :clerk;
 SET ROLE :clerk;
-SELECT undo_changes('users', entry => :'entry');
+SELECT revert_changes('users', entry => :'entry');
 RESET ROLE;
 DROP OWNED BY :clerk;
 DROP ROLE :clerk;

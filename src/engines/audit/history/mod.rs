@@ -69,7 +69,8 @@ fn audit_history(
     let changes = order::stored_changes(&audited_row);
     materialized::TableIterator::new(changes.into_iter().map(|change| {
         let word = change.operation_name().to_owned();
-        let images = [change.old, change.new];
+        // Only an undo needs the mark of JSON's null, which `reading/image.rs` describes.
+        let images = [change.old, change.new].map(|one| one.map(StoredJsonb::without_empty_key));
         let columns = StoredJsonb::differing_keys(&images);
         let [old, new] = images;
         let origin = Rc::unwrap_or_clone(change.origin);

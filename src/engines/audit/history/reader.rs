@@ -388,3 +388,8 @@ impl HistoryReader {
 pub fn parsed(change: LogEntry<StoredJsonb>) -> LogEntry {
     change.map(|stored| image::parse(&jsonb_text(&stored)?))
 }
+
+/// Works like [`parsed`], but tells JSON's null from SQL NULL.
+pub fn parsed_exactly(change: LogEntry<StoredJsonb>) -> LogEntry {
+    change.map(|stored| image::parse_exactly(&jsonb_text(&stored)?))
+}

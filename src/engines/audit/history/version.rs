@@ -7,7 +7,7 @@
 
 use super::audited_row::AuditedRow;
 use super::order;
-use super::reader::HistoryReader;
+use super::reader::{HistoryReader, parsed_exactly};
 use super::replay::Replay;
 use crate::engines::audit::log::audited_tables::refuse_partition;
 use crate::engines::audit::log::note::GapCause;
@@ -65,7 +65,8 @@ pub fn at_entry(
         audited_row.key.ids[0],
         table_name(reader.table)
     );
-    let changes = order::changes(audited_row);
+    let changes = order::stored_changes(audited_row).into_iter();
+    let changes: Vec<_> = changes.map(parsed_exactly).collect();
 
     // One entry can cover many rows. If they swapped primary keys, it has two changes for this key:
     // one row left it, and another took it. Prefer the change with a row on the requested side.

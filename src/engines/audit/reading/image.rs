@@ -1,5 +1,9 @@
 //! Splits an image (a row as a JSON object, as an audit log stores it) into its columns. Contains
 //! no calls to PostgreSQL.
+//!
+//! An image has `null` both for SQL NULL and for JSON's null in a `json` or `jsonb` column. It marks
+//! the second kind under the empty key, which no column can have: `{"": {"a": null}, "a": null}`.
+//! Only an undo and `restore_row` read that mark.
 
 use crate::attachment::argument;
 use std::collections::BTreeMap;
@@ -8,8 +12,42 @@ use std::collections::BTreeMap;
 /// to any depth.
 pub type Image = BTreeMap<String, String>;
 
+/// Stands for JSON's null in the result of [`parse_exactly`]. It is valid JSON, but differs as text
+/// from the `null` of SQL NULL.
+pub const JSON_NULL: &str = "null ";
+
 /// Parses a `jsonb` value as PostgreSQL prints it. Returns `None` unless it is a non-empty object.
 pub fn parse(text: &str) -> Option<Image> {
+    let mut image = members(text)?;
+    image.remove("");
+    Some(image)
+}
+
+/// Works like [`parse`], but gives the columns that have JSON's null the value [`JSON_NULL`].
+pub fn parse_exactly(text: &str) -> Option<Image> {
+    let mut image = members(text)?;
+    let mark = image.remove("").and_then(|mark| members(&mark));
+    for name in mark.iter().flat_map(Image::keys) {
+        if let Some(value) = image.get_mut(name).filter(|value| *value == "null") {
+            *value = JSON_NULL.to_owned();
+        }
+    }
+    Some(image)
+}
+
+/// Works like [`json`], but marks the columns that have the value [`JSON_NULL`].
+pub fn json_exactly(mut image: Image) -> String {
+    let nulls = image.iter().filter(|(_, value)| *value == JSON_NULL);
+    let mark: Image = nulls
+        .map(|(name, value)| (name.clone(), value.clone()))
+        .collect();
+    if !mark.is_empty() {
+        image.insert(String::new(), json(&mark));
+    }
+    json(&image)
+}
+
+fn members(text: &str) -> Option<Image> {
     let mut rest = text.strip_prefix('{')?;
     let mut image = Image::new();
     loop {

@@ -2,7 +2,8 @@
 //! (a row of an audit log). In the generated SQL, `r` is the row of the audited table.
 //!
 //! An image equals `to_jsonb(r)`, except that a large value is replaced by its hash, and that a
-//! `json` or PostGIS value which `to_jsonb` would reject or distort is stored as a string.
+//! `json` or PostGIS value which `to_jsonb` would reject or distort is stored as a string. It also
+//! marks the columns that have JSON's null, as `reading/image.rs` describes.
 
 use super::geometry::{self, GeometryType};
 use crate::engines::audit::log::insert_columns;
@@ -147,6 +148,38 @@ pub fn columns(table: Oid, recording: &Recording) -> Vec<ImageColumn> {
     let mut columns = recording.image_columns(table);
     columns.sort_by(|one, other| (one.name.len(), &one.name).cmp(&(other.name.len(), &other.name)));
     columns.into_iter().map(ImageColumn::of).collect()
+}
+
+/// Returns SQL to append to an image of row `r`, which marks JSON's null in these columns of type
+/// `json` or `jsonb`.
+pub fn json_null_mark<'a>(columns: impl Iterator<Item = &'a ImageColumn>) -> String {
+    let member = |column: &ImageColumn| {
+        // Unlike a cast to `jsonb`, this accepts every `json` value.
+        let quoted = &column.quoted;
+        let kind = if column.json_type.is_some() {
+            "json"
+        } else {
+            "jsonb"
+        };
+        let name = quote_literal(&column.name);
+        format!(
+            "CASE {kind}_typeof(r.{quoted}) WHEN 'null' THEN jsonb_build_object({name}, NULL) ELSE '{{}}' END"
+        )
+    };
+    let members: Vec<_> = columns.map(member).collect();
+    if members.is_empty() {
+        return String::new();
+    }
+    format!(" || jsonb_build_object('', {})", members.join(" || "))
+}
+
+/// Returns SQL that is JSON's null if the `jsonb` expression `image` marks `column` as having it,
+/// and otherwise SQL NULL. It works under any search path.
+pub fn json_null_of(image: &str, column: &str) -> String {
+    format!(
+        "pg_catalog.jsonb_extract_path({image}, '', {})",
+        quote_literal(column)
+    )
 }
 
 /// Returns SQL for an object with other forms in which entries may store the values of row `r`, so
