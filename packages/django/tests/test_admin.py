@@ -49,7 +49,8 @@ class Pages(Committed):
         self.assertEqual(headings(self.changes_of_bob()), both)
         self.assertEqual(headings(self.changes_of_bob(person=self.bob.pk)), both)
         self.assertEqual(headings(self.changes_of_bob(model="Odd Label")), both[:1])
-        self.assertEqual(headings(self.changes_of_bob(person="unknown")), [])
+        self.assertContains(self.changes_of_bob(person="unknown"), "No user has the username or id “unknown”.")
+        self.assertNotContains(self.changes_of_bob(), "django_session")
         self.assertEqual(headings(self.changes_of_bob(person="", model=""))[0], "Note “Milk” added")
 
     def test_a_user_model_without_is_superuser_gets_the_ordinary_pages(self):
@@ -72,6 +73,27 @@ class Pages(Committed):
                 Label.objects.create(note=Note.objects.create(text=text))
         link = re.search(r'href="([^"]*)">Older', self.changes_of_bob(model="tests_note").content.decode())[1]
         self.assertEqual(headings(self.client.get(f"{NOTES}/log/recent/{html.unescape(link)}")), ["Note “First” added"])
+
+    @patch(PAGE_SIZE, 1)
+    def test_the_deleted_rows_are_found_behind_pages_of_restored_ones(self):
+        notes = [Note.objects.create(text=text) for text in ("Gone", "Back", "Back")]
+        for note in notes:
+            with acting(self.bob):
+                Note.objects.filter(pk=note.pk).delete()
+        Note.objects.bulk_create(notes[1:])
+        self.assertEqual(headings(self.changes_of_bob("deleted")), ["Note “Gone” deleted"])
+
+    @patch(PAGE_SIZE, 5)
+    @patch("django_community_core.admin.actions.MOST_LINES", 6)
+    def test_a_large_request_shows_its_size_and_its_preview_shows_the_parent(self):
+        note = Note.objects.create(text="Parent")
+        Label.objects.bulk_create(Label(note=note) for _ in range(10))
+        with acting(self.bob) as context:
+            for label in note.label_set.all():
+                label.delete()
+            note.delete()
+        self.assertContains(self.changes_of_bob(), "8 more changes")
+        self.assertIn("Note “Parent” will be added", headings(self.undo_latest(context=context)))
 
     def test_a_deleted_row_has_its_name_or_else_its_key(self):
         label = Label.objects.create(note=Note.objects.create(text="<b>Tea"))

@@ -3,10 +3,12 @@
 import html
 import re
 
-from .models import Comment, Revision, Ticket
+from django_community_core.admin.feed import read_feed
+
+from .models import Comment, Label, Note, Revision, Ticket
 from .support import Committed, run
 from .test_admin import NOTES
-from .test_conflicts import hidden_fields, staying, ticked
+from .test_conflicts import checkboxes, hidden_fields, staying, ticked
 
 AUDIT = "SELECT community_core.audit_tables(tables => '{tests_ticket,tests_comment}', exclude => '{tests_ticket.view_count}')"
 
@@ -68,6 +70,41 @@ class Mistakes(Committed):
         self.addCleanup(run, "ALTER TABLE tests_ticket ALTER view_count DROP DEFAULT")
         self.press(self.press_undo(), "Confirm")
         self.assertEqual([(ticket.view_count, ticket.comment_set.count()) for ticket in Ticket.objects.all()], [(0, 1)] * 4)
+
+    def test_an_inexact_undo_has_a_checkbox_that_says_why(self):
+        Ticket.objects.create().revision_set.create()
+        self.request(lambda _request: Ticket.objects.all().delete())
+        run("ALTER TABLE tests_ticket ALTER view_count SET DEFAULT 0")
+        self.addCleanup(run, "ALTER TABLE tests_ticket ALTER view_count DROP DEFAULT")
+        preview = self.press_undo()
+        self.assertEqual(checkboxes(preview), ["inexact public.tests_ticket"])
+        self.assertRegex(preview.content.decode(), "Ticket: the result can differ from the former state.*tests_revision")
+        self.client.post(f"{NOTES}/log/undo/", {**ticked(preview), "confirm": []})
+        self.assertFalse(Ticket.objects.exists())
+        self.press(preview, "Confirm")
+        self.assertTrue(Ticket.objects.exists())
+
+    def latest_version(self, table):
+        [change] = read_feed("default", table, page_size=1)
+        return {"table": change.table, "key": change.key, "entry": change.entry}
+
+    def test_an_edit_after_the_preview_of_a_restore_gets_a_new_preview(self):
+        note = Note.objects.filter(pk=Note.objects.create(text="First").pk)
+        version = self.latest_version("tests_note")
+        note.update(text="Second")
+        preview = self.client.post(f"{NOTES}/log/undo/", version)
+        self.assertContains(preview, "Only this row is restored")
+        note.update(text="Third")
+        again = self.client.post(f"{NOTES}/log/undo/", ticked(preview))
+        self.assertContains(again, "edited after the preview")
+        self.assertEqual(note.get().text, "Third")
+        self.press(again, "Confirm")
+        self.assertEqual(note.get().text, "First")
+
+    def test_a_restore_without_its_parent_is_refused_in_plain_words(self):
+        Label.objects.create(note=Note.objects.create()).note.delete()
+        refusal = self.client.post(f"{NOTES}/log/undo/", self.latest_version('"Odd Label"'))
+        self.assertContains(refusal, "restore it first")
 
     def test_rows_that_are_not_audited_are_not_called_later_changes(self):
         self.request(lambda _request: Ticket.objects.create().revision_set.create())

@@ -1,5 +1,6 @@
 """Arranges changes as a page shows them."""
 
+from collections import Counter
 from dataclasses import dataclass, field
 
 from .bookkeeping import changes_only_bookkeeping
@@ -9,6 +10,8 @@ from .versions import Versions
 
 # Each line costs a few queries, and one bulk entry can hold any number of rows.
 MOST_LINES = 200
+# A table gets this many lines even beyond that limit, so that a parent is not hidden by its many children.
+FEWEST_LINES_OF_TABLE = 5
 
 
 @dataclass
@@ -37,11 +40,18 @@ class Line:
 class Action:
     """The changes of one request. Outside a request, those of one transaction."""
 
+    id: object
     # A login changes the actor in the middle of a request.
     people: list[Person] = field(default_factory=list)
     contexts: list[str] = field(default_factory=list)
     lines: list[Line] = field(default_factory=list)
     lines_left_out: int = 0
+    lines_by_table: Counter[str] = field(default_factory=Counter)
+    # The newest change that was not erased. The button Undo needs one.
+    undoable: Change | None = None
+
+    def is_full_for(self, table: str) -> bool:
+        return len(self.lines) >= MOST_LINES and self.lines_by_table[table] >= FEWEST_LINES_OF_TABLE
 
     def is_bookkeeping(self) -> bool:
         return not self.lines_left_out and all(changes_only_bookkeeping(line.change) for line in self.lines)
@@ -53,12 +63,15 @@ def group_by_request(using: str, changes: list[Change]) -> list[Action]:
     versions = Versions(using, min((change.time for change in changes), default=None))
     actions: dict[object, Action] = {}
     for change in changes:
-        action = actions.setdefault(change.action_id(), Action())
+        action = actions.setdefault(change.action_id(), Action(change.action_id()))
         if people[change.actor] not in action.people:
             action.people.append(people[change.actor])
-        if len(action.lines) == MOST_LINES:
+        if action.undoable is None and change.has_values:
+            action.undoable = change
+        if action.is_full_for(change.table):
             action.lines_left_out += 1
             continue
+        action.lines_by_table[change.table] += 1
         if change.context and change.context not in action.contexts:
             action.contexts.append(change.context)
         # The newest change names the row, so a DELETE also names the row's earlier updates.

@@ -14,6 +14,9 @@ VERBS = {"INSERT": "added", "UPDATE": "changed", "DELETE": "deleted", "TRUNCATE"
 # Of a changed text that is longer than this, only the changed part and some characters around it are shown.
 LONG_TEXT = 200
 SURROUNDING_CHARACTERS = 40
+# The context of the admin's own writes is one of these and a random id. The extension recognizes an undo by the first two words.
+UNDO_CONTEXT = "undo of changes, request "
+RESTORE_CONTEXT = "restore of a row, request "
 
 # The database turns each value into text. Python would round decimals, and cannot parse deeply nested JSON.
 FEED = """
@@ -103,10 +106,25 @@ def read_feed(using: str, target: str, **filters: object) -> list[Change]:
         return [Change(*row) for row in query(using, sql, target, *filters.values())]
 
 
+def count_earlier_in_action(using: str, target: str, change: Change, **filters: object) -> int:
+    """Counts the changes of the same request or transaction that precede `change`."""
+    if context := request_id(change.context):
+        filters["context"] = context
+    elif change.transaction_id:
+        filters |= {"transaction_id": change.transaction_id, "since": change.time}
+    else:
+        return 0
+    filters |= {"before": change.entry, "page_size": None}
+    arguments = "".join(f", {name} => %s" for name in filters)
+    with transaction.atomic(using):
+        [(count,)] = query(using, f"SELECT count(*) FROM community_core.audit_feed(%s{arguments})", target, *filters.values())
+    return int(count)
+
+
 def request_id(context: str | None) -> str | None:
     """Returns the context if it is a request's. Another one, such as "nightly job", may cover years of changes."""
     try:
-        uuid.UUID(context or "")
+        uuid.UUID((context or "").removeprefix(UNDO_CONTEXT).removeprefix(RESTORE_CONTEXT))
     except ValueError:
         return None
     return context

@@ -15,15 +15,27 @@ ADMIN_HINTS = {
     "none of the remaining changes": "First undo the later changes that are in the way.",
     "none of the changes to the target": "To undo the other changes anyway, choose “No particular model” in the preview.",
 }
+OVERRIDES_HINT = "The admin cannot restore this version exactly. Try the button Undo, which can ask for a confirmation."
+MISSING_PARENT = "This would leave a reference to a row that does not exist. If that row was deleted, restore it first."
+FOREIGN_KEY_VIOLATION = "23503"
 
 
 def explain(diagnostic: Any) -> str:
     return "\n".join(filter(None, (diagnostic.message_primary, diagnostic.message_detail, diagnostic.message_hint)))
 
 
+def detail_of(error: DatabaseError) -> str:
+    diagnostic = getattr(error.__cause__, "diag", None)
+    return (diagnostic and diagnostic.message_detail) or ""
+
+
 def reason_of(error: DatabaseError) -> str:
     diagnostic = getattr(error.__cause__, "diag", None)
     reason = (diagnostic and explain(diagnostic)) or str(error)
+    if diagnostic and diagnostic.sqlstate == FOREIGN_KEY_VIOLATION:
+        return f"{MISSING_PARENT}\n{detail_of(error)}"
+    if diagnostic and "argument overrides" in (diagnostic.message_hint or ""):
+        return reason.removesuffix(diagnostic.message_hint) + OVERRIDES_HINT
     for beginning, hint in ADMIN_HINTS.items():
         if diagnostic and diagnostic.message_hint and reason.startswith(beginning):
             return reason.removesuffix(diagnostic.message_hint) + hint

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from django.apps import apps
 from django.contrib.auth import get_user_model
+from django.contrib.auth.base_user import AbstractBaseUser
 from django.core.exceptions import ValidationError
 from django.db import transaction
 from django.db.models import JSONField, Model, QuerySet
@@ -24,13 +25,19 @@ class Person:
 
 
 def person_of(actor: str | None) -> Person:
+    # An erasure leaves no trace of the actor.
     if actor is None:
-        return Person("No signed-in user", "")
-    with suppress(ValueError, ValidationError):  # Another program's actor need not be a valid key.
-        if user := get_user_model()._base_manager.filter(pk=actor).first():
-            full_name = user.get_full_name() if hasattr(user, "get_full_name") else ""
-            return Person(full_name or user.get_username(), user.get_username() or actor)
+        return Person("No signed-in user, or an erased one", "")
+    if user := user_of(actor):
+        full_name = user.get_full_name() if hasattr(user, "get_full_name") else ""
+        return Person(full_name or user.get_username(), user.get_username() or actor)
     return Person(f"Unknown user {actor}", actor)
+
+
+def user_of(actor: str) -> AbstractBaseUser | None:
+    with suppress(ValueError, ValidationError):  # Another program's actor need not be a valid key.
+        return get_user_model()._base_manager.filter(pk=actor).first()
+    return None
 
 
 def actor_of(search_term: str) -> str:

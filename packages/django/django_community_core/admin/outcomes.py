@@ -2,11 +2,17 @@
 
 import hashlib
 import json
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 
+from django.utils.text import capfirst
+
+from .feed import Change
 from .names import label_of, person_of
 
 PARTIAL = "partial"
+# The beginning of a confirmation, which continues with a table.
+INEXACT = "inexact "
 # The confirmation that the admin itself adds, in undo.py.
 EMPTIED = "empty references"
 WRITTEN = ("reverted", "partly reverted")
@@ -26,6 +32,7 @@ EXPLANATIONS = {
     "not audited": "The table is no longer audited.",
     "stays with parent": "It belongs to a row that stays.",
     "stays with transaction": "The change that the request was about cannot be undone.",
+    "inexact": "Its former state cannot be restored exactly. The checkbox below says why.",
     # The admin itself adds this one, in undo.py.
     "reference emptied": "It is restored without its reference to a deleted row.",
 }
@@ -92,13 +99,17 @@ def group_by_outcome(lines: list[RevertLine]) -> list[OutcomeGroup]:
     return list(groups.values())
 
 
-def confirmations_of(lines: list[RevertLine]) -> dict[str, str]:
-    """Returns the label of a checkbox for each confirmation that the lines need."""
+def confirmations_of(lines: list[RevertLine], details: Sequence[str] = ()) -> dict[str, str]:
+    """Returns the label of a checkbox for each confirmation that the lines need. `details` come from `explain_inexact`."""
     items = dict.fromkeys(line.confirm_with for line in lines if line.confirm_with)
-    return {item: label_of_confirmation(item) for item in items}
+    return {item: label_of_confirmation(item, details) for item in items}
 
 
-def label_of_confirmation(item: str) -> str:
+def label_of_confirmation(item: str, details: Sequence[str]) -> str:
+    if item.startswith(INEXACT):
+        reasons = [capfirst(line.removeprefix(f"{item}: ")) for line in details if line.startswith(f"{item}: ")]
+        subject = capfirst(label_of(item.removeprefix(INEXACT)))
+        return " ".join([f"{subject}: the result can differ from the former state, and I will check it.", *reasons])
     if item == PARTIAL:
         return (
             "Some changes stay. I have checked that the others are correct on their own, which half of a money transfer "
@@ -121,6 +132,13 @@ def label_of_confirmation(item: str) -> str:
             "withdrawal that changed nothing, nor who acted if no user was signed in."
         )
     return item
+
+
+def fingerprint_of_overwritten(changes: list[Change], table: str, key: str) -> str:
+    """Identifies the values that a restore replaces. The new values are left out, because timestamps differ in each run."""
+    of_row = [change for change in changes if (change.table, change.key) == (table, key)]
+    replaced = [[change.operation, [(column.name, column.old) for column in change.columns()]] for change in of_row]
+    return hashlib.sha256(json.dumps(replaced).encode()).hexdigest()
 
 
 def fingerprint_of_staying(lines: list[RevertLine]) -> str:
