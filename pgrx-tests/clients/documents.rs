@@ -258,7 +258,9 @@ fn programs_on_a_page_are_quoted_from_the_examples() {
 fn the_rules_of_the_readme_need_no_module_and_no_superuser() {
     let readme = Path::new(env!("CHECKOUT")).join("README.md");
     let text = std::fs::read_to_string(readme).expect("the readme");
-    let (_, rules) = text.split_once("Each feature takes one call.").expect("the rules");
+    let (_, rules) = text
+        .split_once("Each feature takes one call.")
+        .expect("the rules");
     let (rules, _) = rules.split_once("## Modules").expect("the next section");
     assert_eq!(run_guide("README.md", rules), "");
 }

@@ -28,7 +28,7 @@ BEGIN
     EXECUTE statement;
 EXCEPTION WHEN object_not_in_prerequisite_state OR integrity_constraint_violation THEN
     GET STACKED DIAGNOSTICS state = RETURNED_SQLSTATE, detail = PG_EXCEPTION_DETAIL, hint = PG_EXCEPTION_HINT, violated = CONSTRAINT_NAME;
-    offer := replace(substring(hint FROM $p$confirm => '(\{.*\})'$p$), $q$''$q$, $q$'$q$);
+    EXECUTE 'SELECT ' || coalesce(substring(hint FROM $p$confirm => (E?'\{.*\}')$p$), 'NULL') INTO offer;
 END $$;
 
 -- Runs a revert, and returns the rows of which something stays.

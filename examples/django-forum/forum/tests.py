@@ -96,7 +96,8 @@ class Committed(TransactionTestCase):
         second = feed("forum_topic")[1]
         self.assertIn("title", self.press(second, confirmed="yes").context["refusal"])
         self.assertEqual(Topic.objects.get().title, "Third")
-        self.press(second, key="1", confirmed="yes")
+        shown = self.press(second, key="1").context["staying"]
+        self.press(second, key="1", staying=shown, confirmed="yes")
         self.assertEqual(Topic.objects.get().title, "Second")
 
     def test_an_undo_takes_back_a_whole_request_but_only_one_transaction_of_a_job(self):

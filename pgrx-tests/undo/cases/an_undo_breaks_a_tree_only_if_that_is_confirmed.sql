@@ -42,7 +42,6 @@ SELECT bool_and(lft < rgt
     AND NOT EXISTS (SELECT FROM "Pages" o WHERE o.id <> n.id
                     AND (ARRAY[o.lft, o.rgt] && ARRAY[n.lft, n.rgt] OR o.lft < n.lft AND o.rgt BETWEEN n.lft AND n.rgt)))
 FROM "Pages" n;
-SELECT set_option('public_audit.audit_log', 'ignore_references', 'public."Pages".parent_id');
 SELECT setseed(0.2);
 DO $$
 DECLARE

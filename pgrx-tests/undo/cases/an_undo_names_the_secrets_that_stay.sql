@@ -6,7 +6,7 @@ CREATE TABLE members (id int PRIMARY KEY, email text, password text, api_token t
 INSERT INTO members VALUES (11, 'ada'), (12, 'bob');
 SELECT audit_changes('members', exclude => '{password, api_token, bio}');
 UPDATE members SET email = 'eve', password = 'taken';
-SELECT undo() || $$; SELECT community_core.restore_row('members', '11', '1', before => true)$$ AS calls \gset
+SELECT undo() || $$; SELECT community_core.restore_row('members', '11', '1')$$ AS calls \gset
 \set said `psql -XAtqc :'calls' 2>&1`
 SELECT test.equal(regexp_count(:'said', 'members keep their present secrets[^\n]*: api_token, password\n'), 2, :'said');
 

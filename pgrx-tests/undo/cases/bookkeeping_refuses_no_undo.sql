@@ -6,7 +6,6 @@ CREATE TABLE items (id int PRIMARY KEY, price int, stock int, "lastModifiedDate"
                     lock_version int DEFAULT 0, version int DEFAULT 0, price_updated_at timestamptz);
 SELECT audit_changes('items');
 INSERT INTO items VALUES (1, 30, 5);
-SELECT undo() AS creation \gset
 \set save 'UPDATE items SET "lastModifiedDate" = "lastModifiedDate" + ''1 day'', lock_version = lock_version + 1'
 :save, price = 3;
 SELECT undo() \gexec
@@ -37,7 +36,8 @@ SELECT test.holds((price, stock, version) = (30, 1, 3), 'the trigger counts the 
 SELECT test.equal(restore_row('items', '1', '1') ->> 'version', '4', 'and restore_row');
 UPDATE items SET price = 3;
 SELECT undo() \gexec
-:creation;
+-- restore_row has chosen the inserted values again, which needs a confirmation.
+SELECT revert_changes('items', '1', confirm => '{inexact public.items}');
 SELECT test.equal(count(*), 0, 'a row whose bookkeeping alone has changed is deleted') FROM items;
 
 DROP TRIGGER count_version ON items;

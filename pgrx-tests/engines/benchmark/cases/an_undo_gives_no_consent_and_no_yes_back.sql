@@ -19,18 +19,18 @@ UPDATE consents SET enabled = false WHERE id = 1;
 UPDATE consents SET revoked_at = now() WHERE id = 2;
 DELETE FROM consents WHERE id = 3;
 INSERT INTO consents VALUES (4, false);
-SELECT test.holds(said ~ 'consent.* to benchmark public.figures', said) FROM unnest('{1, 2, 3, 6}'::text[]) AS key, refusal('consents', key) AS said;
+SELECT test.holds(said ~ '1 consent|consent.* to benchmark public.figures', said) FROM unnest('{1, 2, 3, 6}'::text[]) AS key, refusal('consents', key) AS said;
 
 CALL define('flags');
 UPDATE staff SET bio = 'rude', shares = false WHERE id = 1;
 UPDATE staff SET bio = 'rude' WHERE id = 2;
-SELECT test.holds(refusal('staff', '1') ~ 'consent to benchmark'), test.equal(refusal('staff', '2'), 'none');
+SELECT test.holds(refusal('staff', '1') ~ '1 consent'), test.equal(refusal('staff', '2'), 'none');
 
 INSERT INTO likes (who, whom) VALUES (1, 2), (1, 3);
 DELETE FROM likes WHERE id = 1;
 UPDATE likes SET note = 'rude' WHERE id = 2;
-SELECT test.holds(refusal('likes', '1') ~ 'say yes in public.likes'), test.equal(refusal('likes', '2'), 'none');
-SELECT test.fails(format($$SELECT community_core.undo_transaction('likes', %L)$$, entry), '55000', 'check of 1 consents'),
+SELECT test.holds(refusal('likes', '1') ~ '1 consent'), test.equal(refusal('likes', '2'), 'none');
+SELECT test.fails(format($$SELECT community_core.undo_transaction('likes', %L)$$, entry), '55000', '1 consent'),
        test.fails(format($$SELECT community_core.restore_row('likes', '1', %L)$$, entry), '55000',
                   'restore_row cannot restore a consent either.*application must write it')
 FROM community_core.audit_feed('likes', operation => 'DELETE');

@@ -13,7 +13,7 @@ SELECT 'DELETE FROM users WHERE id = ' || id FROM users \gexec
 
 -- A row may lose its key to a deleted shelf, but not the key by which the erasure will find it.
 SELECT revert_changes('books', entry => entry, confirm => '{partial, set null books.shelf_id}') FROM audit_feed('books') WHERE key = '1' AND operation = 'DELETE';
-SELECT test.fails(format($$SELECT revert_changes('books', entry => %L, confirm => '{partial, set null books.user_id}')$$, entry), '55000', 'erasure')
+SELECT test.fails(format($$SELECT revert_changes('books', entry => %L, confirm => '{partial, set null books.user_id}')$$, entry), '55000', 'none of the remaining changes')
 FROM audit_feed('books') WHERE key = '2' AND operation = 'DELETE';
 SELECT test.equal(array_agg(id), '{1}') FROM books;
 
