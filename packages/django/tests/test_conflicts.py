@@ -97,7 +97,7 @@ class Conflicts(Committed):
         self.assertIn("First undo the later changes", refused.context["refusal"])
         self.assertNotContains(refused, "dry_run")
 
-    def test_the_preview_warns_that_no_data_migration_is_repeated(self):
+    def test_the_preview_says_that_no_data_migration_is_repeated(self):
         run("""CREATE TABLE albums (id int PRIMARY KEY, is_private boolean);
                INSERT INTO albums VALUES (1, true), (2, true);
                SELECT community_core.audit_tables(tables => '{albums}')""")
@@ -107,8 +107,10 @@ class Conflicts(Committed):
         with acting(self.bob) as update:
             run("UPDATE albums SET is_private = false")
         run("ALTER TABLE albums ADD visibility text DEFAULT 'public', DROP is_private")
-        for self.context, column in (deletion, "visibility (added)"), (update, "is_private (dropped)"):
-            self.assertContains(self.preview(), column, count=1)
+        for self.context in deletion, update:
+            self.assertContains(self.preview(), "is_private&quot; of public.albums was dropped", count=1)
+        self.context = deletion
+        self.assertEqual(checkboxes(self.preview()), ["inexact public.albums"])
 
     def test_a_table_that_is_no_longer_audited_stays(self):
         run("SELECT community_core.stop_audit_changes('tests_place')")

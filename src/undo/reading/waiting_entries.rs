@@ -160,10 +160,6 @@ impl WaitingEntries {
         self.contains_undone(entry_id)
     }
 
-    pub fn has_returning_people(&self) -> bool {
-        !self.returning.borrow().is_empty()
-    }
-
     /// Returns the people whose entries an attempt has used without cancelling their erasure. Call
     /// this after its writes.
     pub fn unrestored_people(&self) -> Vec<WaitingPerson> {

@@ -34,7 +34,7 @@ def reason_of(error: DatabaseError) -> str:
     reason = (diagnostic and explain(diagnostic)) or str(error)
     if diagnostic and diagnostic.sqlstate == FOREIGN_KEY_VIOLATION:
         return f"{MISSING_PARENT}\n{detail_of(error)}"
-    if diagnostic and "argument overrides" in (diagnostic.message_hint or ""):
+    if diagnostic and (diagnostic.message_hint or "").startswith(("Pass the value that", "Write the values that")):
         return reason.removesuffix(diagnostic.message_hint) + OVERRIDES_HINT
     for beginning, hint in ADMIN_HINTS.items():
         if diagnostic and diagnostic.message_hint and reason.startswith(beginning):
