@@ -118,6 +118,7 @@ Arguments:
 Returns: The policy's name.
 
 Errors:
+- 0A000: A comparison such as IS DISTINCT FROM cannot use the operator of its type, as with `citext`.
 - 22004: A required argument is NULL.
 - 22023: The combination of arguments is invalid. Or an `anonymize` expression such as `now()` would rewrite the rows in every
   run: it reads the current time but not its own column, and the policy writes neither its age column nor one of its condition.
@@ -125,6 +126,7 @@ Errors:
 - 42703: A column does not exist.
 - 42804: The age column has an unsupported type.
 - 42809: The relation is not a table.
+- 42P17: An expression has a literal such as `'now'`, which would become a fixed time.
 - 55000: The table is an audit log.
 
 Example:

@@ -48,12 +48,12 @@ The caller must own both tables. Clients that write to the child need no privile
 many stored values were replaced. Call the function again to repair or change the rollup.
 
 It warns about a missing index, another trigger that writes the column, and a function used by the parent that needs a search
-path. It also warns if the column has a unique index, has a foreign key that can block or cascade a deletion, or is an
-integer column that stores an average. Finally, it warns if rollups form a cycle of tables, if the parent's rollups
-differ in `at_commit`, or if a literal such as `'now'` or `'today'` becomes a fixed time.
+path. It also warns if the column has a unique index, has a foreign key that can block a deletion, or is an
+integer column that stores an average. Finally, it warns if rollups form a cycle of tables, or if the parent's rollups
+differ in `at_commit`.
 
-Two more warnings are repeated by `status()` until the next call for the column: the first rollup of a count or sum has
-removed more than half of the column's total, or the primary key was assumed as `parent_key` and may be the wrong key.
+One more warning is repeated by `status()` until the next call for the column: the first rollup of a count or sum has
+removed more than half of the column's total.
 
 Arguments:
 - parent: The table that stores the value.
@@ -67,7 +67,8 @@ Arguments:
 - child_key, parent_key: The columns by which a child refers to its parent. NULL means those of the one foreign key
   between the tables. Without a foreign key, `child_key` is required, and `parent_key` defaults to the primary key.
   If that key is an identity or has a volatile default, as in `user_stats (id serial, user_id UNIQUE REFERENCES users)`, a
-  unique foreign key to the columns that `child_key` references is used instead. The call warns if there is none.
+  unique foreign key to the columns that `child_key` references is used instead. In other cases,
+  `parent_key` is required if another unique key could be meant.
   To copy a value from a referenced row, pass that row's table as the child, and both keys. `parent_key` need not be unique
   for `min`, `max`, `first` and `last`, if `child_key` is unique, and the parent has a primary key that is not deferrable
   and excludes the column. Such a copy compares the keys under the collation of `child_key`.
@@ -83,7 +84,7 @@ Arguments:
 
 Errors:
 - 0A000: The aggregate is not in the list, `coalesce` has another constant, the child is a partition, or a table takes part in inheritance or has ON COMMIT
-  DELETE ROWS.
+  DELETE ROWS. Or a column is virtual, or a comparison such as IS DISTINCT FROM cannot use the operator of its type.
 - 22004: A required argument is NULL.
 - 22023: The column's default is not 0 for a count or a sum, or a NOT NULL column has no constant default.
 - 40001: Under REPEATABLE READ, another transaction has written newer rows.
@@ -92,9 +93,9 @@ Errors:
 - 42710: The column already aggregates other rows.
 - 42804: A column or a value has the wrong type.
 - 42830: The tables do not have exactly one foreign key, or the parent's key is ambiguous, or it is not unique and the
-  rollup cannot copy a value.
+  rollup cannot copy a value. Or the column has a foreign key with ON DELETE CASCADE.
 - 42P01: An expression refers to another table.
-- 42P17: An expression is not immutable, or has a subquery.
+- 42P17: An expression is not immutable, or has a subquery or a literal such as `'now'`.
 - 55P03: Concurrent transactions kept the tables from being free together.
 
 Example:

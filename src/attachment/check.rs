@@ -146,6 +146,9 @@ fn collect_problems(
         return;
     }
 
+    for comparison in &names.uses.changed_comparisons {
+        check.refuse_comparison(*comparison);
+    }
     if engine.acts_as_owner {
         let partitions = lookup::partitions(check.table.oid).into_iter();
         for partition in partitions {
@@ -172,6 +175,7 @@ fn collect_trigger_problems(check: &mut ProblemCollector, part: &Attachment) {
     };
 
     let mut wanted = part.spec.triggers();
+    wanted.retain(|one| (one.is_needed_on)(part.table.oid));
     // A dump of an earlier release has no `<function>_move` trigger, which detects rows that MERGE
     // moves between partitions. So require it only if the table or a partition has it.
     wanted.retain(|one| {

@@ -20,6 +20,7 @@ use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, side_table};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::subtransaction::{attempt_unless_locked, run_and_roll_back};
+use crate::pg::trees::comparisons::FragileComparison;
 use crate::pg::trees::expression::Expression;
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
@@ -62,6 +63,8 @@ pub struct UsedObjects {
     /// An expression casts an enum to text, so renaming a label can change its result. Always false
     /// after [`NameResolver::listing`], which parses no expressions.
     pub reads_labels: bool,
+    /// The comparisons in the expressions that do not mean what their author wrote.
+    pub changed_comparisons: Vec<FragileComparison>,
     /// The number of stored names and expressions that could not be resolved.
     pub missing: usize,
 }
@@ -246,6 +249,18 @@ impl<'a> NameResolver<'a> {
         current
     }
 
+    /// Returns the columns that have taken the name of a dropped or renamed marked column. Also
+    /// suppresses the notice on dropped columns, because the feature remembers their names.
+    pub fn heirs(&mut self, name: &str) -> Vec<String> {
+        let heirs = if self.has_known(name) {
+            self.current_marked_names(name)
+        } else {
+            Vec::new()
+        };
+        self.uses.dropped.retain(|dropped| dropped != name);
+        heirs
+    }
+
     /// Checks whether a column of the attachment's table has this name, or the [`NameHistory`] has
     /// it from an earlier lookup.
     pub fn has_known(&self, name: &str) -> bool {
@@ -313,14 +328,20 @@ impl<'a> NameResolver<'a> {
         }
 
         // If the text no longer parses, print its earlier parse tree, which yields the current
-        // names.
+        // names. That adds explicit casts, which must not make a changed comparison look intended.
         let renamed = |known: &Expression| {
-            parse_expression(table, || known.with_present_names(table.oid)).ok()
+            let found = parse_expression(table, || known.with_present_names(table.oid)).ok()?;
+            let hides_change =
+                known.changed_comparison().is_some() && found.changed_comparison().is_none();
+            (!hides_change).then_some(found)
         };
         match kept.or_else(|reason| known.and_then(renamed).ok_or(reason)) {
             Ok(found) => {
                 let columns = found.columns.iter().map(|number| (table.oid, *number));
                 self.uses.columns.extend(columns);
+                self.uses
+                    .changed_comparisons
+                    .extend(found.changed_comparison());
                 self.uses.reads_labels |= !found.labels.cast_enums.is_empty();
                 let former = std::mem::replace(sql, found.sql.clone());
                 self.history.expressions.insert(former, found);

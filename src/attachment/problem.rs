@@ -13,6 +13,7 @@ use crate::pg::catalog::trigger_path::TriggerPath;
 use crate::pg::catalog::unpinned::{self, TableWrite};
 use crate::pg::catalog::{lookup, operators, quote_ident};
 use crate::pg::query::{self, Record, Snapshot};
+use crate::pg::trees::comparisons::FragileComparison;
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
 use std::collections::BTreeSet;
@@ -83,6 +84,27 @@ impl ProblemCollector<'_> {
             error.message().to_owned(),
             ProblemLevel::Refuses(Box::new(error)),
         );
+    }
+
+    /// Like [`ProblemCollector::refuse`], but a create call that only repairs a stored feature
+    /// warns. `status()` reports the error's hint too, because the feature's own call cannot help.
+    pub fn refuse_unless_stored(&mut self, error: ErrorReport, is_stored: bool) {
+        let cause = Cause::NeedsRedesign {
+            sentence: error.message().to_owned(),
+            advice: error.hint().unwrap_or_default().to_owned(),
+        };
+        if self.is_creating && is_stored {
+            self.add(cause, ProblemLevel::Warns);
+        } else {
+            self.add(cause, ProblemLevel::Refuses(Box::new(error)));
+        }
+    }
+
+    pub fn refuse_comparison(&mut self, comparison: FragileComparison) {
+        let refusal = comparison.refusal();
+        let hint = refusal.hint().unwrap_or_default();
+        let hint = format!("Repeat the create call with another expression. {hint}");
+        self.refuse_unless_stored(refusal.set_hint(hint), false);
     }
 
     pub fn add_message(&mut self, text: String, level: ProblemLevel) {

@@ -4,6 +4,7 @@
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{quote_ident, quote_literal};
 use crate::pg::query;
+use pgrx::pg_sys::Oid;
 
 pub use crate::pg::catalog::triggers::{
     Trigger, may_be_on, on, originals_on, tables, tables_calling, tables_whose,
@@ -27,6 +28,8 @@ pub struct TriggerDefinition {
     /// trigger that partitions inherit would not do, because creating a partition would then
     /// require EXECUTE on its function.
     pub is_for_moves: bool,
+    /// Decides whether a table needs the trigger at all.
+    pub is_needed_on: fn(Oid) -> bool,
 }
 
 impl TriggerDefinition {
@@ -50,12 +53,22 @@ impl TriggerDefinition {
             is_per_row: false,
             is_optional: false,
             is_for_moves: false,
+            is_needed_on: |_| true,
         }
     }
 
     pub fn referencing(self, transitions: &'static str) -> TriggerDefinition {
         TriggerDefinition {
             transitions: Some(transitions),
+            ..self
+        }
+    }
+
+    /// Makes the trigger optional, and limits it to the tables that need it.
+    pub fn only_if(self, is_needed_on: fn(Oid) -> bool) -> TriggerDefinition {
+        TriggerDefinition {
+            is_optional: true,
+            is_needed_on,
             ..self
         }
     }
@@ -102,6 +115,7 @@ impl TriggerDefinition {
     /// Creates or replaces the trigger, which also enables it.
     pub fn create(&self, table: &RelationName, argument: &str) {
         let (events, is_per_row) = match table.find() {
+            Some(table) if !(self.is_needed_on)(table) => return,
             Some(table) if self.is_for_moves && !lookup::is_partitioned(table) => {
                 if lookup::ancestors(table).is_empty() {
                     return;

@@ -324,7 +324,12 @@ impl Watch {
             let is_other_role = |new: &ObjectRole| new.object == old.object && new.role != old.role;
             gained.iter().any(is_other_role)
         });
-        Some(taken?.object)
+
+        // A create call may since have replaced the other attachment, which had the former role.
+        let is_still_used = |known: &(Oid, i16)| gained.iter().any(|new| new.object == *known);
+        taken
+            .map(|old| old.object)
+            .or(self.usurper.filter(is_still_used))
     }
 
     /// Returns the `usurper`, unless create calls have since replaced all parts. After the renames,

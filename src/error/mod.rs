@@ -74,9 +74,24 @@ errors! {
     invalid_condition(argument: &str, reason: &str) ERRCODE_SYNTAX_ERROR,
         "argument \"{argument}\" is not a condition: {reason}",
         "Write only what follows WHERE, as in {argument} => 'deleted_at IS NULL'.";
-    frozen_time(argument: &str, word: &str) ERRCODE_WARNING,
-        "the literal \"{word}\" in argument \"{argument}\" was replaced by a fixed time, which does not advance",
-        "Repeat the call with a column that a scheduled job updates, such as is_expired, or with an explicit date if you mean a fixed time.";
+    frozen_time(argument: &str, word: &str) ERRCODE_INVALID_OBJECT_DEFINITION,
+        "the literal \"{word}\" in argument \"{argument}\" would be stored as a fixed time, which does not advance",
+        "Write an explicit date if you mean a fixed time. Otherwise use now() or current_date, or in a rollup a column that a scheduled job updates, such as is_expired.";
+    fragile_distinct(type_name: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
+        "IS DISTINCT FROM cannot use the = operator of type {type_name} in a stored expression",
+        "Write (a = b) IS NOT TRUE for a IS DISTINCT FROM b, and add AND num_nonnulls(a, b) > 0 if both can be NULL. Negate the whole for IS NOT DISTINCT FROM.";
+    fragile_nullif(type_name: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
+        "NULLIF cannot use the = operator of type {type_name} in a stored expression",
+        "Write CASE WHEN a = b THEN NULL ELSE a END for NULLIF(a, b).";
+    fragile_case(type_name: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
+        "CASE x WHEN cannot use the = operator of type {type_name} in a stored expression",
+        "Write CASE WHEN x = y THEN for CASE x WHEN y THEN.";
+    fragile_row(type_name: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
+        "a row comparison cannot use the operators of type {type_name} in a stored expression",
+        "Compare one column at a time, as in a < x OR a = x AND b < y for (a, b) < (x, y).";
+    fragile_using(type_name: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
+        "a join with USING or NATURAL cannot use the = operator of type {type_name} in a stored expression",
+        "Join with ON a.x = b.x.";
     undefined_column(table: &str, column: &str) ERRCODE_UNDEFINED_COLUMN,
         "column \"{column}\" of table {table} does not exist",
         "Pass the name as \\d {table} lists it, with its capitals and without double quotes.";

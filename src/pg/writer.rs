@@ -6,13 +6,16 @@ use crate::pg::{catalog, owner_rights};
 use pgrx::{IntoDatum, pg_sys};
 use std::ffi::CStr;
 
-/// Checks whether `owner` or `service_role` is restoring a dump. A dump turns off
-/// `check_function_bodies` and `row_security`. One made with `--enable-row-security` is not
-/// recognized.
+/// Checks whether `owner` or `service_role` is restoring a dump.
 pub fn is_restore(owner: pg_sys::Oid) -> bool {
+    has_settings_of_dump() && owner_rights::is_service(owner)
+}
+
+/// A dump turns off `check_function_bodies` and `row_security`. One made with
+/// `--enable-row-security` is not recognized.
+pub fn has_settings_of_dump() -> bool {
     // SAFETY: reads two settings of this backend.
-    let has_settings = unsafe { !pg_sys::check_function_bodies && !pg_sys::row_security };
-    has_settings && owner_rights::is_service(owner)
+    unsafe { !pg_sys::check_function_bodies && !pg_sys::row_security }
 }
 
 /// Checks whether another trigger runs the statement that fired this one, and the current user has

@@ -16,6 +16,7 @@ pub mod fold;
 pub mod generic_key;
 pub mod json;
 pub mod link;
+pub mod literals;
 pub mod phone;
 pub mod query;
 pub mod redact;

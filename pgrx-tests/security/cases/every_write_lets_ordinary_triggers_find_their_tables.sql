@@ -83,13 +83,17 @@ CALL expect('posts_1', 'recount_counters');
 
 -- With public in the path, the operators of citext must not change what a rollup computes.
 SELECT community_core.create_rollup('posts', 'tag', 'max(tag)', 'likes', '{post_id}');
-SELECT community_core.create_rollup('posts', 'others', $$sum(CASE tag WHEN 'b' THEN 10 ELSE length(nullif(tag, 'b')) END)$$,
-                                    'likes', '{post_id}', filter => $$tag IS DISTINCT FROM 'b'$$);
+-- Release 0.13.0 stored comparisons that cannot name their operator.
+SELECT community_core.create_rollup('posts', 'others', $$sum(CASE WHEN tag = 'b' THEN 10 ELSE length(tag) END)$$, 'likes', '{post_id}', filter => $$tag <> 'b'$$);
+SELECT regexp_replace(replace(replace(pg_get_triggerdef(oid), 'CREATE', 'CREATE OR REPLACE'), 'OPERATOR(public.<>)', 'IS DISTINCT FROM'),
+                      'WHEN \(t.tag OPERATOR\(public.=\) (.*?)\)', 't.tag WHEN \1')
+FROM pg_trigger WHERE tgfoid = 'community_core.maintain_counter'::regproc AND tgrelid::regclass::text ~ '^likes' \gexec
 INSERT INTO likes VALUES (2, 1, 'a'), (2, 1, 'B'), (2, 1, 'c');
 DELETE FROM app.seen;
 DELETE FROM likes WHERE tag = 'c';
 CALL expect('posts_1', 'a deleted maximum');
 SELECT test.equal(count(*), 0, 'wrong values') FROM community_core.verify_counters();
+SELECT community_core.drop_rollup('posts', 'others');
 
 SELECT community_core.create_rollup('people', 'likes', 'sum(likes)', 'posts', '{person_id}', at_commit => true, validate => false);
 CALL community_core.validate_rollups('people');
@@ -123,7 +127,7 @@ RESET session_replication_role;
 SELECT community_core.create_mutual_choice('choices', '{}', 'chooser', 'target', 'yes', 'matches');
 CALL expect('matches', 'a repeated create call');
 DELETE FROM matches;
-SELECT community_core.rebuild_mutual_choice('choices');
+SELECT community_core.rebuild_mutual_choice('choices', make_matches => true);
 CALL expect('matches', 'rebuild_mutual_choice');
 
 -- Retention policies.

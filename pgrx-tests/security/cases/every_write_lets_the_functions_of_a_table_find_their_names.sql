@@ -81,6 +81,6 @@ SET search_path = public, "Our lib";
 CREATE EXTENSION citext;
 CREATE TABLE visits (at date, tag citext, pages int CHECK (standard(pages) > 0));
 INSERT INTO visits (at, tag) VALUES ('2000-01-01', 'bot'), ('2000-01-01', 'Bot');
-SELECT community_core.create_retention_policy('visits', 'at', '1 day', 'delete', condition => $$tag IS NOT DISTINCT FROM 'bot'$$);
+SELECT community_core.create_retention_policy('visits', 'at', '1 day', 'delete', condition => $$tag::text IS NOT DISTINCT FROM 'bot'$$);
 SELECT sum(rows) AS due FROM community_core.retention_due() \gset
 SELECT test.equal(treated, :due, 'deleted rows') FROM community_core.apply_retention_batch('visits', 'delete_at', 10, now(), test.id(1));

@@ -59,6 +59,8 @@ impl FeatureSpec for AuditLog {
             check.refuse(errors::wrong_table(&log.name.to_string(), "inherits"));
         }
 
+        check.expect_stored_columns(|name, _| self.chain_by.iter().any(|column| column == name));
+
         let sides = self.side_tables.iter();
         let sides: Vec<_> = sides
             .filter_map(|side| Table::named(&log.name_in_schema(&None, side)))

@@ -316,6 +316,16 @@ fn summarize(table: &PgRelation, summary: &str, expressions: &BTreeMap<String, S
     )
 }
 
+/// Fails the batch of a policy from an earlier release whose expression does not mean what its
+/// author wrote. `label IS DISTINCT FROM 'legal hold'` would delete the citext `Legal Hold`.
+fn require_unchanged_meaning(table: &PgRelation, policy: &Policy) {
+    for sql in policy.spec.columns.values().chain(&policy.spec.condition) {
+        if let Some(comparison) = Expression::resolve(sql, table).changed_comparison() {
+            error::raise(comparison.refusal());
+        }
+    }
+}
+
 /// Processes up to `size` due rows of the policy `name` as the table's owner, starting after the
 /// locator `after`. Records the result in the retention log, but an empty batch only once a day.
 pub fn apply(
@@ -338,7 +348,10 @@ pub fn apply(
         query::execute_ddl("SET CONSTRAINTS ALL IMMEDIATE");
 
         let cutoff = policy.cutoff(now);
-        let apply = || Batch::of(&table, policy, cutoff).apply(size, after);
+        let apply = || {
+            require_unchanged_meaning(&table, policy);
+            Batch::of(&table, policy, cutoff).apply(size, after)
+        };
         let outcome = finishing(Stage::Erasure, || attempt(|| as_retention_write(table.oid(), apply)));
         let mut outcome = outcome.unwrap_or_else(|error| BatchOutcome {
             failure: Some(message(&error)),

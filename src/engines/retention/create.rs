@@ -225,14 +225,19 @@ fn expressions(
         error::raise(errors::invalid_action(&spec.action))
     };
 
+    let resolve = |sql: &str| {
+        let expression = Expression::resolve(sql, table);
+        expression.require_storable("columns", sql);
+        expression.sql
+    };
     let resolved = columns.into_iter().map(|(column, sql)| {
         if is_summary {
-            return (column, Expression::resolve(&sql, table).sql);
+            return (column, resolve(&sql));
         }
         let stored = catalog::column(table, &column);
         let type_name = catalog::type_name(stored.type_oid, stored.type_mod);
         let sql = format!("CAST(({sql}\n) AS {type_name})");
-        (column, Expression::resolve(&sql, table).sql)
+        (column, resolve(&sql))
     });
     resolved.collect()
 }

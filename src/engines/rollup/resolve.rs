@@ -258,8 +258,10 @@ fn resolve_rollup(
         column(child, name, child);
     }
 
+    let mut can_fail = false;
     let mut resolve = |sql: &String| {
         let expression = Expression::resolve(sql, child);
+        can_fail |= !expression.is_leakproof();
         let numbers = expression.columns.iter();
         reads.extend(numbers.filter_map(|number| lookup::column_name(child.oid(), *number)));
         base_type(expression.type_oid, expression.type_mod)
@@ -357,6 +359,7 @@ fn resolve_rollup(
     };
 
     RollupSql {
+        can_fail,
         name: rollup.column.clone(),
         column: quote_ident(&rollup.column),
         type_name: catalog::type_name(base, modifier),

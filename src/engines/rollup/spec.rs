@@ -47,6 +47,9 @@ pub struct Rollup {
     pub kind: RollupKind,
     /// Pairs of a child column and the parent column that it references, such as `(post_id, id)`.
     pub key: Vec<(String, String)>,
+    /// The create call has chosen `key` although a foreign key links its columns differently.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub ignores_foreign_key: bool,
     /// The aggregate's argument, if it is a column of the child.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub value: Option<String>,
@@ -78,6 +81,7 @@ pub struct Rollup {
 #[serde(rename_all = "snake_case")]
 pub enum Doubt {
     /// The call had no `parent_key`, and the parent's primary key may be unrelated to `child_key`.
+    /// Only releases before 0.14.0 have accepted such a call.
     AssumedKey,
     /// The first recount left less than half of the total that the column had stored.
     LowerTotal,

@@ -10,6 +10,7 @@ use crate::pg::catalog;
 use crate::pg::transaction::advisory_lock::{self, LockTarget};
 use crate::pg::transaction::deferred;
 use crate::pg::transaction::rollback;
+use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Datum, Oid, SubTransactionId};
 use rustc_hash::FxHashMap;
 use std::cell::RefCell;
@@ -38,10 +39,10 @@ pub fn acquire(table: Oid, mut keys: Vec<i64>) {
         return;
     }
 
-    let store = deferred::table().zip(catalog::find_named(
-        c"community_core",
-        c"deferred_work_pkey",
-    ));
+    let store = deferred::table()
+        .map(|store| catalog::open_relation(store, pg_sys::RowExclusiveLock as _))
+        .map(|store| (key_indexes(&store), store))
+        .filter(|(indexes, _)| !indexes.is_empty());
     if store.is_none() {
         keys.iter_mut()
             .for_each(|key| *key = key.rem_euclid(MOST_KEYS as i64));
@@ -49,7 +50,7 @@ pub fn acquire(table: Oid, mut keys: Vec<i64>) {
     keys.sort_unstable();
     keys.dedup();
 
-    let Some((store, index)) = store else {
+    let Some((indexes, store)) = store else {
         let lock = |key| {
             advisory_lock::acquire(
                 LockTarget::Orphans(table, key as u32),
@@ -61,7 +62,7 @@ pub fn acquire(table: Oid, mut keys: Vec<i64>) {
 
     // On a standby, this raises 25006 instead of the insertion's internal error.
     super::current_subtransaction();
-    insert_and_delete(store, index, table, &keys);
+    insert_and_delete(&store, &indexes, table, &keys);
 
     let by = rollback::subtransaction();
     LOCKED.with_borrow_mut(|locked| {
@@ -72,19 +73,33 @@ pub fn acquire(table: Oid, mut keys: Vec<i64>) {
     });
 }
 
-fn insert_and_delete(store: Oid, index: Oid, table: Oid, keys: &[i64]) {
-    let mode = pg_sys::RowExclusiveLock as pg_sys::LOCKMODE;
-    // SAFETY: both relations are open and locked. The index has the table's first two columns, an
+/// Returns the primary key's index, and the copy that REINDEX CONCURRENTLY has beside it. Each is
+/// written as soon as it is ready, so two transactions always have an index in common.
+fn key_indexes(store: &PgRelation) -> Vec<PgRelation> {
+    let is_key = |index: &PgRelation| {
+        // SAFETY: the index is open, and `indkey` has an element for each of its columns.
+        unsafe {
+            let form = &*index.rd_index;
+            let columns = form.indkey.values.as_slice(form.indnatts as usize);
+            form.indisready && form.indisunique && columns == [1, 2]
+        }
+    };
+    let indexes = store.indices(pg_sys::RowExclusiveLock as _);
+    indexes.filter(is_key).collect()
+}
+
+fn insert_and_delete(store: &PgRelation, indexes: &[PgRelation], table: Oid, keys: &[i64]) {
+    let store = store.as_ptr();
+    // SAFETY: all relations are open and locked. Each index has the table's first two columns, an
     // oid and a bigint, and the arrays have an entry for each column of the table. _bt_doinsert
     // waits for the transaction that has inserted an equal key, and then finds that row dead. The
-    // new command makes the rows visible to heap_delete. After an ERROR the abort closes the
-    // relations.
+    // new command makes the rows visible to heap_delete. The table's lock is acquired a second time
+    // and kept, because REINDEX CONCURRENTLY waits for its holders before it uses another index.
     unsafe {
-        let (store, index) = (
-            pg_sys::table_open(store, mode),
-            pg_sys::index_open(index, mode),
-        );
-        let description = pg_sys::BuildIndexInfo(index);
+        pg_sys::LockRelationOid((*store).rd_id, pg_sys::RowExclusiveLock as _);
+        let describe =
+            |index: &PgRelation| (index.as_ptr(), pg_sys::BuildIndexInfo(index.as_ptr()));
+        let indexes: Vec<_> = indexes.iter().map(describe).collect();
         let count = ((*(*store).rd_att).natts as usize).max(2);
         let (mut values, mut nulls) = (vec![Datum::null(); count], vec![true; count]);
         (values[0], nulls[0], nulls[1]) = (table.into(), false, false);
@@ -98,16 +113,9 @@ fn insert_and_delete(store: Oid, index: Oid, table: Oid, keys: &[i64]) {
             pg_sys::simple_heap_insert(store, row);
             let (mut place, check) = ((*row).t_self, pg_sys::IndexUniqueCheck::UNIQUE_CHECK_YES);
             pg_sys::heap_freetuple(row);
-            pg_sys::index_insert(
-                index,
-                values,
-                nulls,
-                &mut place,
-                store,
-                check,
-                false,
-                description,
-            );
+            for &(index, info) in &indexes {
+                pg_sys::index_insert(index, values, nulls, &mut place, store, check, false, info);
+            }
             places.push(place);
         }
 
@@ -115,8 +123,5 @@ fn insert_and_delete(store: Oid, index: Oid, table: Oid, keys: &[i64]) {
         for place in &mut places {
             pg_sys::simple_heap_delete(store, place);
         }
-
-        pg_sys::index_close(index, pg_sys::NoLock as pg_sys::LOCKMODE);
-        pg_sys::table_close(store, pg_sys::NoLock as pg_sys::LOCKMODE);
     }
 }

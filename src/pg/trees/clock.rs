@@ -1,6 +1,7 @@
 //! Finds out whether a view reads the clock. PostgreSQL records no dependency on its own functions,
 //! so this walks the query.
 
+use super::default_arguments;
 use crate::pg::catalog;
 use pgrx::pg_guard;
 use pgrx::pg_sys::{self, Node, NodeTag, Oid};
@@ -21,11 +22,12 @@ const FUNCTIONS: [u32; 7] = [
 /// column named `exempt` that is just the clock, such as `now() AS observed_at`, does not count.
 pub fn is_read_by(view: Oid, mut exempt: &CStr) -> bool {
     let view = catalog::try_open(view, pg_sys::AccessShareLock as _);
-    // SAFETY: the view stays open and locked, and the walk changes nothing in its query.
+    // SAFETY: the view stays open and locked, and only a copy of its query is changed.
     view.filter(|view| view.is_view())
         .is_some_and(|view| unsafe {
-            let query = pg_sys::get_view_query(view.as_ptr());
-            pg_sys::query_tree_walker(query, Some(has_clock), (&raw mut exempt).cast(), 0)
+            let query = pg_sys::copyObjectImpl(pg_sys::get_view_query(view.as_ptr()).cast());
+            default_arguments::add(query.cast());
+            pg_sys::query_tree_walker(query.cast(), Some(has_clock), (&raw mut exempt).cast(), 0)
         })
 }
 

@@ -27,6 +27,14 @@ FROM (VALUES (test.chain('user_id', 'owner_id'), 'column "user_id" of public.pap
              ('ALTER TABLE people RENAME TO users; ALTER TABLE teams RENAME TO people', 'table public.people'),
              ('ALTER TABLE papers RENAME TO essays; ALTER TABLE books RENAME TO papers', 'table public.papers')) AS refused (migration, holder);
 
+-- Repeating the call of another table's rollup, and a further statement, change nothing about that.
+CREATE TABLE shops (id int PRIMARY KEY, code int UNIQUE, ref int UNIQUE, orders int DEFAULT 0, reviews int DEFAULT 0);
+CREATE TABLE orders (shop int REFERENCES shops (code));
+CREATE TABLE reviews (shop int REFERENCES shops (ref));
+SELECT community_core.create_rollup('shops', name, 'count(*)', name::regclass, '{shop}', ARRAY[key]) FROM (VALUES ('orders', 'code'), ('reviews', 'ref')) AS rollups (name, key);
+SELECT test.is_refused($$ALTER TABLE shops RENAME code TO old_code; ALTER TABLE shops RENAME ref TO code;
+    SELECT community_core.create_rollup('shops', 'reviews', 'count(*)', 'reviews'); ALTER TABLE shops ADD city text$$, '"code".*transaction of its own');
+
 -- The new holder has the same role or none, the former is dropped, or the create call is repeated.
 SELECT test.commits(test.chain('views', 'score') || test.chain('pin', 'hint'));
 SELECT test.commits('ALTER TABLE papers DROP former_views; ALTER TABLE papers ADD copy int; ALTER TABLE papers DROP views; ALTER TABLE papers RENAME copy TO views');

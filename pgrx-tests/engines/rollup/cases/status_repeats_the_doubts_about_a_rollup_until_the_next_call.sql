@@ -1,5 +1,5 @@
 -- modules: none
--- An owner who is no superuser replaces stored counts, and omits parent_key for tables of statistics.
+-- An owner who is no superuser replaces stored counts.
 \ir ../../../support/hints.sql
 SET search_path = public, community_core;
 SET client_min_messages = error;
@@ -41,46 +41,14 @@ SELECT test.equal(count(*), 0, 'doubts after the confirmation'), test.holds((SEL
 SELECT create_rollup('accounts', 'fans', 'count(*) FILTER (WHERE false)', 'follows');
 SELECT test.equal(count(*), 0, 'doubts after a change of an existing rollup') FROM doubts;
 
-CREATE TABLE users (id int PRIMARY KEY, name text UNIQUE, UNIQUE (name, id));
-CREATE TABLE posts (author int REFERENCES users, name text);
-CREATE INDEX ON posts (author);
-CREATE FUNCTION is_assumed(columns text, child_key text[] DEFAULT '{author}') RETURNS boolean LANGUAGE plpgsql AS $$
-DECLARE
-    is_assumed boolean;
-BEGIN
-    EXECUTE format('CREATE TABLE stats (n int, %s)', columns);
-    PERFORM create_rollup('stats'::text::regclass, 'n', 'count(*)', 'posts', child_key);
-    is_assumed := EXISTS (TABLE doubts);
-    PERFORM drop_rollup('stats'::text::regclass, 'n');
-    DROP TABLE stats;
-    RETURN is_assumed;
-END $$;
-SELECT test.equal(is_assumed(columns), expected, columns)
-FROM (VALUES ('id int PRIMARY KEY, u bigint UNIQUE REFERENCES users', true), ('id serial PRIMARY KEY', true),
-             ('id serial PRIMARY KEY, u int UNIQUE REFERENCES users', false), ('id int PRIMARY KEY, u int REFERENCES users', false),
-             ('id int PRIMARY KEY REFERENCES users, u int UNIQUE REFERENCES users', false),
-             ('id int PRIMARY KEY, u text UNIQUE REFERENCES users (name)', false)) AS tables (columns, expected);
-SELECT test.holds(is_assumed('a int, b text, c text, d int, PRIMARY KEY (a, b), UNIQUE (c, d), FOREIGN KEY (c, d) REFERENCES users (name, id)', '{author,name}'));
-
--- The warning offers each key. Repeating the same call keeps the doubt, and passing a key ends it.
-CREATE TABLE stats (id int PRIMARY KEY, a int UNIQUE REFERENCES users, b int UNIQUE REFERENCES users, n int);
-SELECT create_rollup('stats', 'n', 'count(*)', 'posts', '{author}');
-\set said `psql -qXAt -c "SELECT community_core.create_rollup('stats', 'n', 'count(*)', 'posts', '{author}')" 2>&1`
-SELECT test.holds(:'said' ~ $$parent_key => ARRAY\['a'\] or parent_key => ARRAY\['b'\] or parent_key => ARRAY\['id'\]$$, :'said');
+-- Release 0.13.0 stored a doubt about a guessed key.
+SELECT replace(replace(pg_get_triggerdef(oid), 'CREATE', 'CREATE OR REPLACE'), '"kind"', '"doubts":["assumed_key"],"kind"')
+FROM pg_trigger WHERE tgrelid = 'follows'::regclass AND tgname ~ '^maintain_counter' \gexec
+SELECT test.equal(count(*), 1, 'doubts about the key') FROM doubts WHERE detail ~ 'parent_key';
 SELECT test.offered(hint, 2) FROM doubts \gexec
-SELECT test.equal(count(*), 0, 'rollups after the second choice') FROM rollups('stats');
-\set said `psql -qXAt -c "SELECT community_core.create_rollup('stats', 'n', 'count(*)', 'posts', '{author}', '{a}')" 2>&1`
-SELECT test.equal(:'said', ''), test.equal(count(*), 0, 'doubts with parent_key') FROM doubts;
+SELECT test.equal(count(*), 0, 'rollups after the second choice') FROM rollups('accounts');
 
 RESET ROLE;
 REASSIGN OWNED BY :owner TO CURRENT_USER;
 DROP OWNED BY :owner;
 DROP ROLE :owner;
-
--- A copy without parent_key would compare posts.id with the link's own id.
-CREATE TABLE threads (id int PRIMARY KEY, is_live boolean);
-CREATE TABLE taggings (id int PRIMARY KEY, thread_id int REFERENCES threads, is_live boolean);
-SELECT create_rollup('taggings', 'is_live', 'max(is_live)', 'threads', '{id}');
-SELECT test.equal(count(*), 1, 'doubts about the copy') FROM doubts WHERE object ~ 'taggings';
-SELECT drop_rollup('taggings', 'is_live'), create_rollup('taggings', 'is_live', 'max(is_live)', 'threads', '{id}', '{thread_id}');
-SELECT test.equal(count(*), 0, 'doubts about the corrected copy') FROM doubts WHERE object ~ 'taggings';

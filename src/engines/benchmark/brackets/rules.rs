@@ -12,6 +12,7 @@ use crate::attachment::stored_rules::{self, RuleKey, StoredRule};
 use crate::attachment::table::Table;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, view_columns};
+use crate::pg::trees::comparisons::in_view;
 use pgrx::pg_sys::Oid;
 
 /// The value of `community_state.rule.kind`.
@@ -159,6 +160,16 @@ fn describe_losses() -> Vec<(Table, String)> {
                 None => "is missing, so repeat its create call".to_owned(),
             };
             let sentence = format!("the bracket view {view} {problem}");
+            described.push((table, sentence));
+        }
+
+        if let Some(table) = Table::parse(&rule.key.table)
+            && let Some(comparison) = Table::parse(view).and_then(|view| in_view(view.oid))
+        {
+            let problem = comparison.refusal().message().to_owned();
+            let sentence = format!(
+                "the bracket view {view} may include people who have refused, because {problem}, so repeat its create call"
+            );
             described.push((table, sentence));
         }
     }

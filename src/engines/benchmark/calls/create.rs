@@ -28,6 +28,7 @@ use crate::pg::catalog::{self, lookup, quote_ident};
 use crate::pg::query::{self, Unpinned};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::rewrite;
+use crate::pg::trees::expression;
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
@@ -137,6 +138,7 @@ pub fn create(definition: &BenchmarkDefinition, ids_differ: Option<bool>) -> Vec
         if let Some(source) = name.oid(SOURCE) {
             check::refuse_citus(&[source]);
             require_one_spelling(source, "subject");
+            expression::require_storable_view("source", definition.source, source);
         }
         let current_source = transition::source_query(&name);
         let is_new = current_source != former_source;

@@ -30,7 +30,7 @@ use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::subtransaction::run_and_roll_back;
-use crate::pg::trees::expression::{Expression, warn_of_frozen_times};
+use crate::pg::trees::expression::Expression;
 use crate::text::template;
 use pgrx::pg_sys::{self, Oid};
 use pgrx::{PgLogLevel, PgRelation};
@@ -392,7 +392,7 @@ pub fn resolve_in_row(argument: &str, sql: &str, table: &PgRelation) -> Option<E
     };
     let owner = RoleSwitch::restricted(catalog::owner(table));
     let expression = owner.run(|| Expression::resolve_single(&sql, table))?;
-    warn_of_frozen_times(argument, &sql, &expression.sql);
+    expression.require_storable(argument, &sql);
     (!expression.may_read_other_rows()).then_some(expression)
 }
 

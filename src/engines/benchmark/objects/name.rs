@@ -18,6 +18,7 @@ use crate::pg::limited::MemoryGrowth;
 use crate::pg::query::{self, Record, Uncached, Unpinned};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::rewrite;
+use crate::pg::trees::comparisons::{self, FragileComparison};
 use crate::text::template;
 use crate::{error, pg, settings};
 use pgrx::prelude::*;
@@ -315,6 +316,15 @@ impl BenchmarkName {
     /// with CASCADE can remove them.
     pub fn is_complete(&self) -> bool {
         self.oid(SOURCE).is_some() && self.oid("benchmark").is_some()
+    }
+
+    /// Returns a comparison in the source or the consent that does not mean what its author wrote.
+    /// Only an earlier release can have stored one.
+    pub fn changed_comparison(&self) -> Option<FragileComparison> {
+        let views = self.oid(SOURCE).into_iter().chain(self.own_consent_view());
+        views
+            .filter_map(comparisons::in_view)
+            .find(|one| one.has_lost_operator)
     }
 
     pub fn layout(&self) -> Layout {

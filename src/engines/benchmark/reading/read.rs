@@ -126,12 +126,13 @@ const SIZES_IN_BRACKETS: &str = "SELECT dimensions, count(*) FROM (<people>) AS 
 
 impl PublishedBenchmark {
     /// Reads the definition, and runs `work` as the benchmark's owner. Returns no rows if
-    /// `<name>_source` was dropped, or if `<name>_benchmark` is missing or empty.
+    /// `<name>_source` was dropped, or if `<name>_benchmark` is missing or empty. The same holds
+    /// if a changed comparison may include people who have refused.
     pub fn open<T>(
         name: &BenchmarkName,
         work: impl FnOnce(PublishedBenchmark) -> Vec<T>,
     ) -> Vec<T> {
-        if !name.is_complete() {
+        if !name.is_complete() || name.changed_comparison().is_some() {
             return Vec::new();
         }
 

@@ -78,8 +78,7 @@ FROM pg_index WHERE indrelid = $1 AND $2 = ANY ((indkey::int2[])[:indnkeyatts - 
 
 /// Warns of constraints on the rollup column that can harm writes to the child table. A unique
 /// index can make each change lock the parent FOR UPDATE, which can deadlock. A foreign key without
-/// ON DELETE SET NULL or SET DEFAULT, as on `last_comment_id`, rejects that comment's deletion or
-/// deletes the post too.
+/// an action, as on `last_comment_id`, rejects that comment's deletion.
 pub fn warn_of_constraints(rollup: &Rollup, child: Oid, parent: Oid) {
     let title = rollup.title();
     let arguments = [
@@ -93,7 +92,7 @@ pub fn warn_of_constraints(rollup: &Rollup, child: Oid, parent: Oid) {
         if key.defers_deletions && !rollup.at_commit && takes_id_of(rollup, child, key.referenced) {
             continue;
         }
-        if key.on_delete != KeyAction::Reset && key.column_names().contains(&rollup.column) {
+        if key.on_delete == KeyAction::Refuse && key.column_names().contains(&rollup.column) {
             let table = RelationName::of(key.referenced)
                 .unwrap_or_default()
                 .to_string();

@@ -1,16 +1,18 @@
 //! Checks whether a rollup's definition fits its parent and child tables. `create_rollup`, the
 //! commit of a migration and `status()` all use these checks. `check.table` is the child table.
 
-use super::other_table;
+use super::{key, other_table};
 use crate::attachment::names::parse_expression;
 use crate::attachment::problem::{ProblemCollector, are_comparable};
 use crate::attachment::table::{Table, TableColumn};
+use crate::engines::rollup::registry::rollups_of;
 use crate::engines::rollup::resolve::{INTEGERS, is_copy, primary_key};
 use crate::engines::rollup::spec::{PARENT, PROTECT, Rollup, RollupKind};
-use crate::error::rollup as errors;
+use crate::error::{attachment::virtual_column, rollup as errors};
 use crate::pg::catalog::columns;
-use crate::pg::catalog::constraints;
+use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::defaults;
+use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::unpinned::TableWrite;
 use crate::pg::catalog::{self, emptied_tables, lookup, operators};
 use crate::pg::query::{self, Snapshot};
@@ -49,6 +51,7 @@ pub fn check_rollup(check: &mut ProblemCollector, rollup: &Rollup) -> Option<()>
     });
     check_column(check, rollup, &parent)?;
     check_key(check, rollup, &parent)?;
+    check_foreign_keys(check, rollup, &parent);
     check_filter(check, rollup, &parent);
 
     check.expect_trigger(&parent, PARENT);
@@ -206,6 +209,10 @@ fn check_key(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) -> O
     for (reference, key) in &rollup.key {
         let reference = check.table.column(reference)?;
         let key = parent.column(key)?;
+        // The parent's triggers would see NULL as the old and the new key.
+        if key.is_virtual {
+            check.refuse(virtual_column(&key.name, &key.table));
+        }
         if are_comparable(&key, &reference) {
             continue;
         }
@@ -243,6 +250,36 @@ fn check_key(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) -> O
         }
     }
     Some(())
+}
+
+/// Rejects a foreign key that contradicts the rollup's key, and ON DELETE CASCADE on its column.
+/// With that on `topics.last_reply_id`, deleting the last reply would delete the topic.
+fn check_foreign_keys(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) {
+    let child = check.table.oid;
+    let title = rollup.title();
+    let mut refusals = Vec::new();
+    if !rollup.ignores_foreign_key
+        && let Some(other) = key::contradicting_foreign_key(child, parent.oid, &rollup.key)
+    {
+        let name = catalog::quote_ident(&other.name());
+        refusals.push(errors::other_foreign_key(&name, &title));
+    }
+    for key in constraints::foreign_keys(parent.oid) {
+        if key.on_delete == KeyAction::Cascade && key.column_names().contains(&rollup.column) {
+            let name = catalog::quote_ident(&key.name());
+            let referenced = RelationName::of(key.referenced).unwrap_or_default();
+            refusals.push(errors::cascading_column(
+                &name,
+                &title,
+                &referenced.to_string(),
+            ));
+        }
+    }
+
+    for refusal in refusals {
+        let stored = rollups_of(child).counters;
+        check.refuse_unless_stored(refusal, stored.iter().any(|old| old.has_column_of(rollup)));
+    }
 }
 
 /// Returns the statement that adds a generated column with the type of `id`, for a generic foreign
