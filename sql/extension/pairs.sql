@@ -19,9 +19,8 @@ COMMENT ON FUNCTION create_canonical_pair(regclass, text, text) IS
 $$Stores each pair of a table in one order: a trigger turns (b, a) into (a, b), and a CHECK enforces a < b.
 
 It swaps the ids of existing rows where necessary, and warns that their direction is lost. It also warns about a missing
-unique key, about columns whose names refer to one side of the pair, and about ids that are named like those of Django's
-symmetrical many-to-many tables. The call and `status()` warn if the foreign keys of the two columns lead to no common column,
-as with a buyer and a shop.
+unique key, about a column whose name may refer to one side of the pair, and about ids that are named like those of Django's
+symmetrical many-to-many tables.
 
 It sets both columns NOT NULL, unless the column's
 foreign key is ON DELETE SET NULL or SET DEFAULT, or is deferrable without an action. If existing rows cause an error, its
@@ -39,6 +38,7 @@ Errors:
 - 42703: A column does not exist.
 - 42804: The columns have different types.
 - 42883: The type is not sortable.
+- 42P16: The table has a column for each side, such as `user1_note` and `user2_note`, or the ids reference different tables.
 
 Example:
 SELECT community_core.create_canonical_pair('friendships', 'a', 'b');
@@ -49,7 +49,8 @@ COMMENT ON FUNCTION create_mutual_choice(regclass, text[], text, text, text, reg
 $$Inserts a match exactly when two people have said yes to each other in the same scope.
 
 The transaction that stores the second yes inserts the match. Until then, a yes can be withdrawn. The extension never
-deletes a match. Choices that already exist are included. Each pair in which somebody says yes has a row in the internal
+deletes a match. If you delete one while both yeses stand, both people must withdraw and say yes again to renew it.
+Choices that already exist are included. Each pair in which somebody says yes has a row in the internal
 table `<choices>_mutual` (the side table), which only the owner can read.
 
 Calling it again repairs the triggers, including after a rename. Like a migration that rewrites the choices, it also
@@ -61,9 +62,6 @@ If the side table is in the same schema as the choices, PostgreSQL refuses to dr
 this protection, so after a restore `doctor()` reports the table until `maintain()` or `protect_side_tables()` has run.
 In a separate schema, only DROP with CASCADE can remove the side table. That raises a warning, and no matches are created
 until you repeat this call.
-
-The call and `status()` warn if the foreign keys of `chooser` and `target` lead to no common column, because equal ids of two
-tables would make false matches.
 
 A later choice fails with 23514 if a person chooses themself. Under REPEATABLE READ and SERIALIZABLE, it fails with
 40001 if the other person chose at the same time.
@@ -83,7 +81,7 @@ Errors:
 - 42703: A column does not exist.
 - 42804: The column types are incompatible.
 - 42P07: The name of the side table is taken.
-- 42P16: A column is nullable.
+- 42P16: A column is nullable, or `chooser` and `target` reference different tables.
 - 55000: A constraint is missing, or `choices` has partitions or children.
 
 Example:
@@ -136,6 +134,7 @@ Call it if the side table is damaged. The event triggers call it after a change 
 Arguments:
 - choices: A table owned by the caller.
 - make_matches: Also inserts the missing matches of pairs in which both people say yes, including deleted ones.
+  By default, no match is inserted.
 
 Returns: True if there was a side table.
 

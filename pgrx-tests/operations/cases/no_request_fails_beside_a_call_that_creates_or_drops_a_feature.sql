@@ -22,7 +22,7 @@ INSERT INTO test.calls (call, tables, unreadable) VALUES
     ($$create_canonical_pair('friends', 'a', 'b')$$, '{friends}', '{friends}'),
     ($$create_mutual_choice('likes', '{}', 'a', 'b', 'yes', 'friends')$$, '{likes,friends}', '{}'),
     ($$create_mutual_choice('likes', '{}', 'a', 'b', 'yes', 'friends')$$, '{likes,friends}', '{}'),
-    ($$rebuild_mutual_choice('likes')$$, '{likes,friends}', '{}'),
+    ($$rebuild_mutual_choice('likes', true)$$, '{likes,friends}', '{}'),
     ($$drop_mutual_choice('likes')$$, '{likes,friends}', '{likes}'),
     ($$drop_mutual_choice('likes')$$, '{likes}', '{}'),
     ($$drop_canonical_pair('friends')$$, '{friends}', '{friends}'),

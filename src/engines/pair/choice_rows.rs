@@ -6,6 +6,10 @@
 //! inserted into the matches table, such as `contacts`. Until then, no error may reveal the first
 //! yes.
 //!
+//! A flag is NULL without a yes, and false for a *spent* yes, which makes no match. Suppose that the
+//! application deletes the match of 3 and 7 while both yeses stand, and 7 then withdraws. That
+//! spends the yes of 3, so that 7 cannot bring the match back alone by saying yes again.
+//!
 //! The second person to choose waits for the lock on the pair's row, and then sees both flags. A
 //! statement locks its pairs in key order, so that two statements do not deadlock.
 
@@ -94,6 +98,14 @@ impl ChoiceNames {
             .chain(people)
             .collect()
     }
+
+    /// Returns a condition that `columns` of the relation `alias` equal the key of the side table's
+    /// row `s`.
+    fn is_pair(&self, alias: &str, columns: &[String]) -> String {
+        let terms = columns.iter().zip(&self.equal).zip(&self.key);
+        let terms = terms.map(|((column, equal), key)| format!("{alias}.{column} {equal} s.{key}"));
+        terms.collect::<Vec<_>>().join(" AND ")
+    }
 }
 
 /// Returns a query for the keys of the choices in the relation `rows` that say yes. The SQL `yes`
@@ -123,9 +135,9 @@ pub fn upsert(names: &ChoiceNames, source: &str) -> String {
     )
 }
 
-/// Returns an upsert that sets each chooser's flag to the column `yes` of the query `source`, and
-/// keeps the other flag. Choosing oneself sets both flags, and the matches table's CHECK then
-/// rejects the pair.
+/// Returns an upsert that sets or clears each chooser's flag by the column `yes` of the query
+/// `source`. A withdrawal from two yeses spends the other one, until [`keep_matched_yeses`] runs.
+/// Choosing oneself sets both flags, and the matches table's CHECK then rejects the pair.
 pub fn set_flags(names: &ChoiceNames, source: &str) -> String {
     let state = &names.state;
     let less = &names.less;
@@ -137,30 +149,35 @@ pub fn set_flags(names: &ChoiceNames, source: &str) -> String {
         return String::new();
     };
 
+    let flag = |own: &str, other: &str| {
+        format!(
+            "{own} = CASE WHEN excluded.{own} IS NOT NULL THEN nullif(excluded.{own}, false)
+                          WHEN NOT excluded.{other} AND s.{own} AND s.{other} THEN false
+                          ELSE s.{own} END"
+        )
+    };
     format!(
         "INSERT INTO {state} AS s ({key}, low_yes, high_yes)
          SELECT {}, bool_or(CASE WHEN NOT c.{target} {less} c.{chooser} THEN c.yes END),
                 bool_or(CASE WHEN NOT c.{chooser} {less} c.{target} THEN c.yes END)
          FROM ({source}) AS c GROUP BY {places} ORDER BY {places}
-         ON CONFLICT ({key}) DO UPDATE SET low_yes = coalesce(excluded.low_yes, s.low_yes),
-                                           high_yes = coalesce(excluded.high_yes, s.high_yes)",
+         ON CONFLICT ({key}) DO UPDATE SET {}, {}",
         pair.join(", "),
+        flag("low_yes", "high_yes"),
+        flag("high_yes", "low_yes"),
     )
 }
 
 /// Returns a query for the pairs in which both say yes, but for which the side table `side` lacks a
-/// flag, as after a load without triggers. It excludes deleted matches, which still have both
-/// flags.
+/// flag, as after a load without triggers. It excludes ended matches, which still have both
+/// flags, or a spent yes.
 pub fn unseen_pairs(names: &ChoiceNames, side: &str) -> String {
     let pair = names.key_of_choice().join(", ");
     let key = names.key.join(", ");
-    let same = names.key.iter().zip(&names.equal);
-    let same = String::from_iter(
-        same.map(|(column, equal)| format!(" AND s.{column} {equal} p.{column}")),
-    );
+    let same = names.is_pair("p", &names.key);
     format!(
         "SELECT * FROM (SELECT {pair} FROM ({}) AS c GROUP BY {pair} HAVING count(*) = 2) AS p ({key})
-         WHERE NOT EXISTS (SELECT FROM {side} AS s ({key}) WHERE s.low_yes AND s.high_yes{same})",
+         WHERE NOT EXISTS (SELECT FROM {side} AS s ({key}) WHERE {same} AND (s.low_yes AND s.high_yes) IS NOT NULL)",
         yes_rows(names, &names.choices, "true"),
     )
 }
@@ -194,6 +211,18 @@ pub fn withdrawn_choices(names: &ChoiceNames) -> String {
     )
 }
 
+/// Returns an UPDATE that spends the yeses again that were spent in the rows $1 of a former side
+/// table, which are given as text.
+pub fn restore_spent(names: &ChoiceNames) -> String {
+    format!(
+        "UPDATE {0} AS s SET low_yes = CASE WHEN s.low_yes THEN f.low_yes IS NOT FALSE END,
+                             high_yes = CASE WHEN s.high_yes THEN f.high_yes IS NOT FALSE END
+         FROM unnest($1::{0}[]) AS f WHERE {1}",
+        names.state,
+        names.is_pair("f", &names.key)
+    )
+}
+
 /// Returns an INSERT of the query `pairs` into the matches table, which skips existing matches.
 pub fn insert_matches(names: &ChoiceNames, pairs: &str) -> String {
     let key = names.match_key.join(", ");
@@ -203,20 +232,57 @@ pub fn insert_matches(names: &ChoiceNames, pairs: &str) -> String {
     )
 }
 
+/// Returns SQL that is true if the side table's row `s` is the pair of a yes `c` in `old_rows`, and
+/// for each of its two people, SQL that is true if the choices have their yes.
+///
+/// A false flag does not prove a spent yes. It is also false in a row that a withdrawal has just
+/// inserted, and after a withdrawal under a release before 0.14.0.
+fn pair_of_old_row(names: &ChoiceNames) -> (String, [String; 2]) {
+    let choice = &names.choice;
+    let same = names
+        .key
+        .iter()
+        .zip(&names.equal)
+        .zip(names.key_of_choice());
+    let same = same.map(|((column, equal), value)| format!(" AND s.{column} {equal} {value}"));
+
+    let mut reversed = names.of_choices.clone();
+    if let [.., chooser, target] = &mut reversed[..] {
+        std::mem::swap(chooser, target);
+    }
+    let says_yes = [&names.of_choices, &reversed].map(|columns| {
+        format!(
+            "EXISTS (SELECT FROM {} AS y WHERE y.{choice} AND {} OFFSET 0)",
+            names.choices,
+            names.is_pair("y", columns)
+        )
+    });
+    (format!("c.{choice}{}", same.collect::<String>()), says_yes)
+}
+
+/// Returns an UPDATE that restores the yeses that a withdrawal has spent although their match still
+/// exists. It needs a snapshot of its own, because the withdrawal may have waited for the
+/// transaction that inserted the match.
+fn keep_matched_yeses(names: &ChoiceNames) -> String {
+    let (is_pair, [low, high]) = pair_of_old_row(names);
+    format!(
+        "UPDATE {} AS s SET low_yes = s.low_yes OR s.low_yes IS FALSE AND {low}, high_yes = s.high_yes OR s.high_yes IS FALSE AND {high}
+         FROM old_rows AS c
+         WHERE {is_pair} AND NOT (s.low_yes AND s.high_yes) AND EXISTS (SELECT FROM {} AS m WHERE {} OFFSET 0)",
+        names.state,
+        names.matches,
+        names.is_pair("m", &names.match_key)
+    )
+}
+
 /// Returns a DELETE of the side table's rows in which the choices in `old_rows` have withdrawn the
-/// last yes.
+/// last yes, spent or not.
 fn delete_empty_pairs(names: &ChoiceNames) -> String {
-    let pair = names.key_of_choice();
-    let same = names.key.iter().zip(&names.equal).zip(pair);
-    let same: Vec<_> = same
-        .map(|((column, equal), value)| format!("s.{column} {equal} {value}"))
-        .collect();
+    let (is_pair, [low, high]) = pair_of_old_row(names);
     format!(
         "DELETE FROM {} AS s USING old_rows AS c
-         WHERE c.{} AND {} AND s.low_yes IS NOT TRUE AND s.high_yes IS NOT TRUE",
-        names.state,
-        names.choice,
-        same.join(" AND ")
+         WHERE {is_pair} AND (s.low_yes IS NULL OR NOT s.low_yes AND NOT {low}) AND (s.high_yes IS NULL OR NOT s.high_yes AND NOT {high})",
+        names.state
     )
 }
 
@@ -239,6 +305,7 @@ struct ChoiceStatements {
     insert: Statement,
     update: Statement,
     delete: Statement,
+    keep_matched_yeses: Statement,
     delete_empty_pairs: Statement,
     /// Finds new rows in which people say yes to themselves, so that we can reject them. `None` if
     /// a CHECK on the matches table appears to do that already.
@@ -338,6 +405,7 @@ impl ChoiceStatements {
             insert: statement(upsert(&names, &said)),
             update: statement(upsert(&names, &changes)),
             delete: statement(set_flags(&names, &unsaid)),
+            keep_matched_yeses: statement(keep_matched_yeses(&names)),
             delete_empty_pairs: statement(delete_empty_pairs(&names)),
             self_choices: is_unchecked.then(|| statement(self_choices)),
             name: names.choices,
@@ -374,8 +442,16 @@ impl ChoiceStatements {
 
         let statements: &[&Statement] = match (&changes.old, &changes.new) {
             (None, _) => &[&self.insert],
-            (Some(_), None) => &[&self.delete, &self.delete_empty_pairs],
-            (Some(_), Some(_)) => &[&self.update, &self.delete_empty_pairs],
+            (Some(_), None) => &[
+                &self.delete,
+                &self.keep_matched_yeses,
+                &self.delete_empty_pairs,
+            ],
+            (Some(_), Some(_)) => &[
+                &self.update,
+                &self.keep_matched_yeses,
+                &self.delete_empty_pairs,
+            ],
         };
         RoleSwitch::unrestricted(self.owner)
             .with_settings(SAFE_PATH)
@@ -394,7 +470,7 @@ impl ChoiceStatements {
                         error::raise(errors::same_person(&self.name));
                     }
 
-                    // A DELETE of choices does not write the matches, and must not lock them.
+                    // A DELETE of choices only reads the matches, and must not lock them for writing.
                     let matches = changes.new.as_ref().and(self.matches);
                     writing_matches(matches, || {
                         for statement in statements {

@@ -2,12 +2,12 @@
 //! (2, 1) into (1, 2). Reports rows that prevent this, and columns whose meaning it may change.
 
 use super::setup::is_ordered;
-use super::sides::names_a_side;
+use super::sides::{names_a_side, other_columns};
 use super::spec::CanonicalPair;
 use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::operators;
-use crate::pg::catalog::{columns, ident_list, quote_ident};
+use crate::pg::catalog::{ident_list, quote_ident};
 use crate::pg::query::{self, Snapshot};
 use pgrx::PgLogLevel;
 
@@ -112,11 +112,11 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
     }
 }
 
-/// Warns of columns such as `user1_note`, which describe the wrong person once a row's ids are
-/// swapped.
+/// Warns of a column without a twin, such as `friend_since`, whose name may or may not refer to one
+/// of the two people.
 pub fn warn_of_sides(table: &Table, pair: &CanonicalPair) {
     let mut sided = other_columns(table, pair);
-    sided.retain(|column| names_a_side(column, &pair.low, &pair.high));
+    sided.retain(|column| names_a_side(column, pair));
     if !sided.is_empty() {
         errors::columns_of_one_side(&table.name.to_string(), &ident_list(&sided))
             .report(PgLogLevel::WARNING);
@@ -135,11 +135,4 @@ pub fn warn_of_symmetry(table: &Table, pair: &CanonicalPair) {
     {
         errors::symmetrical_relation(&table.name.to_string()).report(PgLogLevel::WARNING);
     }
-}
-
-/// Returns the columns that a swap leaves unchanged: all except the two ids and generated columns.
-fn other_columns(table: &Table, pair: &CanonicalPair) -> Vec<String> {
-    let mut all = columns::all(table.oid);
-    all.retain(|one| one.generated.is_none() && one.name != pair.low && one.name != pair.high);
-    all.into_iter().map(|column| column.name).collect()
 }

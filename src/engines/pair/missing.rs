@@ -109,7 +109,7 @@ fn finding(choices: &Table, missed: &MissedChoices) -> Option<Finding> {
 
     let create = format!("SELECT community_core.{}", choice.create_call(choices)?);
     let rebuild = format!(
-        "SELECT community_core.rebuild_mutual_choice({}, make_matches => false)",
+        "SELECT community_core.rebuild_mutual_choice({})",
         choices.literal()
     );
     let finding = Finding::warning(&choices.name, sentences.join("; "))

@@ -1,15 +1,49 @@
 //! Recognizes columns that are named after one side of a pair, such as `user1_note` beside
 //! `user1_id` and `user2_id`.
 
+use super::spec::CanonicalPair;
+use crate::attachment::table::Table;
+use crate::pg::catalog::columns;
 use crate::text::secret;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-/// Returns true if `column` contains a word or number, other than `id`, that occurs in exactly one
-/// of the names `low` and `high`.
-pub fn names_a_side(column: &str, low: &str, high: &str) -> bool {
-    let mut marks = &words_and_numbers(low) ^ &words_and_numbers(high);
+/// Returns true if `column` contains a word or number, other than `id`, that occurs in the name of
+/// exactly one of the pair's ids.
+pub fn names_a_side(column: &str, pair: &CanonicalPair) -> bool {
+    !marks(column, pair).is_empty()
+}
+
+/// Returns two of `columns` whose names differ only in the side, such as `user1_note` and
+/// `user2_note`. Beside `user_id` and `friend_id`, `note` and `friend_note` are twins too.
+pub fn twins<'a>(columns: &'a [String], pair: &CanonicalPair) -> Option<[&'a String; 2]> {
+    let of_ids = &words_and_numbers(&pair.low) | &words_and_numbers(&pair.high);
+    let names = columns
+        .iter()
+        .filter(|name| !name.eq_ignore_ascii_case("id"));
+    let mut earlier = BTreeMap::new();
+    for name in names {
+        let stem = &words_and_numbers(name) - &of_ids;
+        if let Some(other) = earlier.insert(stem, name)
+            && marks(other, pair) != marks(name, pair)
+        {
+            return Some([other, name]);
+        }
+    }
+    None
+}
+
+/// Returns the parts of the column's name that tell the pair's two ids apart.
+fn marks(column: &str, pair: &CanonicalPair) -> BTreeSet<String> {
+    let mut marks = &words_and_numbers(&pair.low) ^ &words_and_numbers(&pair.high);
     marks.remove("id");
-    !marks.is_disjoint(&words_and_numbers(column))
+    &marks & &words_and_numbers(column)
+}
+
+/// Returns the columns that a swap leaves unchanged: all except the two ids and generated columns.
+pub fn other_columns(table: &Table, pair: &CanonicalPair) -> Vec<String> {
+    let mut all = columns::all(table.oid);
+    all.retain(|one| one.generated.is_none() && one.name != pair.low && one.name != pair.high);
+    all.into_iter().map(|column| column.name).collect()
 }
 
 fn words_and_numbers(name: &str) -> BTreeSet<String> {
