@@ -7,6 +7,9 @@ use std::path::Path;
 /// The previous release's API, which `tools/keep-release` has listed.
 const RELEASED_API: &str = include_str!("api.txt");
 
+/// The lines of `api.txt` that this release removes on purpose, each with an upgrade step.
+const REMOVED: &[&str] = &["metric community_core_column_unprotected_objects"];
+
 /// Returns the lines of `api.txt` that the database and this checkout no longer offer.
 fn lost(database: &Database) -> Vec<String> {
     let root = Path::new(env!("CHECKOUT"));
@@ -21,7 +24,7 @@ fn lost(database: &Database) -> Vec<String> {
     };
     RELEASED_API
         .lines()
-        .filter(|line| !is_offered(line))
+        .filter(|line| !is_offered(line) && !REMOVED.contains(line))
         .map(str::to_owned)
         .collect()
 }

@@ -20,6 +20,9 @@ CREATE EVENT TRIGGER community_core_before_drop_trigger ON ddl_command_start
     WHEN TAG IN ('DROP TRIGGER') EXECUTE FUNCTION @extschema@.before_ddl();
 CREATE EVENT TRIGGER community_core_after_create_view ON ddl_command_end
     WHEN TAG IN ('CREATE VIEW') EXECUTE FUNCTION @extschema@.after_ddl();
+CREATE EVENT TRIGGER community_core_after_create_trigger ON ddl_command_end
+    WHEN TAG IN ('CREATE TRIGGER', 'ALTER TRIGGER') EXECUTE FUNCTION @extschema@.after_ddl();
+ALTER EVENT TRIGGER community_core_after_create_trigger ENABLE ALWAYS;
 ALTER EVENT TRIGGER community_core_after_create_view ENABLE ALWAYS;
 ALTER EVENT TRIGGER community_core_before_ddl ENABLE ALWAYS;
 ALTER EVENT TRIGGER community_core_before_drop_trigger ENABLE ALWAYS;

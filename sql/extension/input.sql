@@ -12,7 +12,8 @@ COMMENT ON FUNCTION count_quota() IS
 COMMENT ON FUNCTION create_value_rules(regclass, jsonb, jsonb, text) IS
 $$Declares how the columns of a table are validated and normalized.
 
-Calling it again replaces the declaration.
+Calling it again replaces the declaration. On a module's table, the module's rules and quota remain. If a column is dropped or
+renamed, a later column with its name gets its rule.
 
 Arguments:
 - table: An ordinary or partitioned table owned by the caller.
@@ -24,7 +25,7 @@ Arguments:
 
 Errors:
 - 22004: A required argument is NULL.
-- 22023: A rule or the quota is unknown.
+- 22023: A rule or the quota is unknown, or would weaken that of the table's module.
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
 - 42804: A rule does not fit the column's type.
@@ -37,7 +38,7 @@ INSERT INTO contacts (id, email) VALUES (1, 'ada');
 $$;
 
 COMMENT ON FUNCTION drop_value_rules(regclass) IS
-$$Removes the value rules and the quota of a table.
+$$Removes the value rules and the quota of a table, except those of its module.
 
 Arguments:
 - table: A table owned by the caller.

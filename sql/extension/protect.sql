@@ -4,15 +4,14 @@ COMMENT ON FUNCTION protect_columns(regclass, text[], text[], text[], text[], js
 $$Makes columns read-only for clients, while still allowing clients such as ORMs to send whole rows.
 
 Calling it again replaces the lists, and a call without lists removes the protection. Roles with the owner's privileges,
-superusers included, can write every column. On a module's table, a warning lists the module's columns that lose their protection.
+superusers included, can write every column, and so can the table's triggers. On a module's table, the module's lists remain.
 
-A primary key of one column keeps its value on UPDATE without being listed, so an upsert by another unique key can send
-it. A generated column may be listed; PostgreSQL itself keeps clients from writing it.
+A client's UPDATE that changes a primary key of one column fails, unless `maintained` or `server` lists it. An upsert by another
+unique key can send a new value, which is ignored. An upsert on a `maintained` or `server` key finds its row, if the client can read it.
+A generated column may be listed; PostgreSQL itself keeps clients from writing it.
 
+If a protected column is dropped or renamed, a later column with its name is protected too.
 On a partitioned table, that table's owner is exempt, and a row keeps its values when it moves to another partition.
-
-The call warns if one of your triggers fires before the protection and mentions a protected column. It also warns if
-a `maintained` or `server` column of a unique key has a volatile default, because an upsert on it inserts a duplicate.
 
 Arguments:
 - table: An ordinary or partitioned table owned by the caller.
@@ -39,6 +38,8 @@ $$;
 
 COMMENT ON FUNCTION unprotect_columns(regclass) IS
 $$Undoes `protect_columns`, so clients can write every column that their grants allow.
+
+On a module's table, the module's own protection remains.
 
 Arguments:
 - table: A table owned by the caller.

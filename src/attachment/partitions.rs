@@ -7,6 +7,7 @@
 use super::store::Attachment;
 use super::table::Table;
 use super::trigger::{self, Trigger, TriggerDefinition};
+use crate::pg::catalog::alter::TriggerCopy;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, alter};
 use crate::pg::owner_rights::as_owner;
@@ -58,9 +59,13 @@ pub fn set_up_new(attachment: &Attachment, partition: Oid) {
             if !present.iter().any(|one| one.name == trigger.name) {
                 let is_for_moves =
                     |one: &TriggerDefinition| one.is_for_moves && one.name == trigger.name;
-                let after_each_delete =
-                    !lookup::is_partitioned(partition) && definitions.iter().any(is_for_moves);
-                alter::copy_trigger(trigger.oid, partition, after_each_delete);
+                let copy =
+                    if !lookup::is_partitioned(partition) && definitions.iter().any(is_for_moves) {
+                        TriggerCopy::AfterEachDelete
+                    } else {
+                        TriggerCopy::Same
+                    };
+                alter::copy_trigger(trigger.oid, partition, copy);
             }
         }
         write_on(attachment, partition);

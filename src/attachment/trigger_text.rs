@@ -39,6 +39,10 @@ impl<'a> TriggerText<'a> {
         if !functions.contains(&self.function) {
             return None;
         }
+        self.any_argument()
+    }
+
+    pub fn any_argument<T: DeserializeOwned>(self) -> Option<T> {
         let quoted = self.literal.strip_prefix('\'')?.strip_suffix('\'')?;
         serde_json::from_str(&quoted.replace("''", "'")).ok()
     }

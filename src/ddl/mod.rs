@@ -37,6 +37,7 @@ use crate::pg::catalog::invalidation;
 use crate::pg::catalog::{self};
 use crate::pg::query::Snapshot;
 use crate::pg::trees::ddl_command::DdlEvent;
+use crate::pg::trees::trigger_command;
 use crate::settings;
 use pgrx::prelude::*;
 use scope::DdlScope;
@@ -72,6 +73,10 @@ fn after_ddl(call: pg_sys::FunctionCallInfo) {
     // Only the view's new definition is checked.
     if event.creates_view() {
         return migration::end_create_view(&event);
+    }
+
+    if let Some((table, name)) = trigger_command::named_trigger(&event) {
+        return engines::protect::order::follow_named_trigger(table, &name);
     }
 
     if event.may_change_a_type() {

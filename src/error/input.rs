@@ -7,6 +7,12 @@ errors! {
     unknown_rule(rule: &str, known: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "\"{rule:.60}\" is not a value rule",
         "Write one of {known}; a limit may follow, as in \"text 500\".";
+    weaker_than_module(column: &str, given: &str, rule: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "the rule \"{given}\" for column \"{column}\" would weaken its module's rule \"{rule}\"",
+        "Omit the column, or give it the module's kind of rule with a lower limit.";
+    other_quota_than_module(quota: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "the table's module counts its rows against the quota \"{quota}\"",
+        "Omit the argument \"quota\".";
     wrong_type(column: &str, rule: &str) ERRCODE_DATATYPE_MISMATCH,
         "rule \"{rule}\" does not fit the type of column \"{column}\"",
         "Choose json for jsonb, list for an array, finite for a number or a time, and another rule for text.";

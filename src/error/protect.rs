@@ -1,4 +1,4 @@
-//! Errors and warnings of `protect_columns`.
+//! Errors of `protect_columns`.
 
 errors! {
     listed_twice(column: &str) ERRCODE_INVALID_PARAMETER_VALUE,
@@ -16,12 +16,6 @@ errors! {
     not_a_trigger() ERRCODE_FEATURE_NOT_SUPPORTED,
         "protect_row can only be called as a trigger",
         "Call protect_columns.";
-    module_columns_lost(columns: &str, table: &str, repair: &str) ERRCODE_WARNING,
-        "clients can now write these columns of {table}, which its module protected: {columns}",
-        "{repair}";
-    side_effect(object: &str, problem: &str, fixes: &str) ERRCODE_WARNING,
-        "{object}: {problem}",
-        "{fixes}";
     starts_at_default(column: &str, table: &str) ERRCODE_CHECK_VIOLATION,
         "a new row of {table} must have the default value in column \"{column}\"",
         "Insert the row without {column}, then change it.";

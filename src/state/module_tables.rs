@@ -34,6 +34,20 @@ pub fn installed_module(table: &RelationName) -> Option<String> {
     module(table, false)
 }
 
+/// Returns the definitions of the triggers that an installed module has on the table.
+pub fn triggers(table: &RelationName) -> Vec<String> {
+    let query = "
+SELECT o.definition FROM community_state.module m, LATERAL (
+    SELECT definition FROM community_state.module_object o
+    WHERE (o.schema, o.origin, o.kind, o.relation) = (m.schema, 'module', 'trigger', $2) AND o.is_private = (m.schema <> $1) OFFSET 0) o
+WHERE $1 IN (m.schema, m.schema || '_private') AND m.removed_at IS NULL";
+    let arguments = [table.schema.as_str().into(), table.relation.as_str().into()];
+    as_owner_of("module_object", || {
+        Snapshot::Latest.run(|| query::values(query, &arguments))
+    })
+    .unwrap_or_default()
+}
+
 /// Returns the columns that a module defines in a table of its main schema, without those that the
 /// application has added.
 pub fn columns(table: &RelationName) -> Vec<String> {

@@ -156,7 +156,7 @@ mod tests {
         let w = world();
         done(
             &w.a.admin,
-            "UPDATE tenancy.customers SET id = gen_random_uuid(), total_revenue = 1, last_purchase_date = now(), created_at = '2001-01-01'",
+            "UPDATE tenancy.customers SET id = id, total_revenue = 1, last_purchase_date = now(), created_at = '2001-01-01'",
         );
         assert_eq!(standing(&w.a.customer), "100.00 2026-01-01 00:00");
         done(

@@ -33,8 +33,6 @@ ALTER TABLE pins ADD updated_by int REFERENCES users;
 INSERT INTO users VALUES (1);
 INSERT INTO notes VALUES (1, 1, 0, now());
 SELECT create_retention_policy('notes', 'made_at', '30 days', 'delete');
-ALTER TABLE notes DROP score;
-ALTER TABLE notes ADD score int;
 SELECT format('DROP TRIGGER %I ON letters', tgname) FROM pg_trigger WHERE tgrelid = 'letters'::regclass AND tgname ~ '^audit' \gexec
 ALTER TABLE audit_log_seal DISABLE TRIGGER audit_protect, ENABLE TRIGGER audit_protect;
 BEGIN;
@@ -77,9 +75,8 @@ GRANT USAGE ON SCHEMA shop, shop_audit TO :examiner;
 GRANT SELECT ON shop.carts, shop_audit.audit_log TO :examiner;
 SELECT create_retention_policy('pins', 'made_at', '90 days', 'delete');
 CREATE TABLE titles (id int PRIMARY KEY, title text);
-SELECT create_value_rules('titles', '{"title": "text 20"}');
-ALTER TABLE titles DROP title;
-ALTER TABLE titles ADD title text;
+CREATE OR REPLACE TRIGGER _protect_values BEFORE INSERT OR UPDATE ON titles
+FOR EACH ROW EXECUTE FUNCTION community_core.apply_value_rules('{"columns": {}, "dropped": ["title"]}');
 CREATE TABLE journal (id bigint PRIMARY KEY);
 SELECT create_audit_log('journal');
 DROP TRIGGER audit_append_only ON journal;

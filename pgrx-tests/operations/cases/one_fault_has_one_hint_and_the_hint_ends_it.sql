@@ -33,16 +33,9 @@ SELECT community_core.stop_audit_changes('likes');
 SELECT test.equal(count(*), 0, 'a stopped recording is not lost') FROM faults;
 
 CREATE TABLE notes (id int PRIMARY KEY, author int, score int DEFAULT 0, title text);
-SELECT community_core.protect_columns('notes', maintained => '{score}', immutable => '{author}');
-ALTER TABLE notes DROP author;
-SELECT test.equal(count(*), 0, 'a dropped column is no fault') FROM faults;
-ALTER TABLE notes ADD author bigint;
-SELECT test.holds(hint LIKE $$%('public.notes', '{score}', '{author}', %$$, hint) FROM faults;
-CALL follow_the_hint('column_unprotected');
-
-SELECT community_core.create_value_rules('notes', '{"title": "text 20"}');
-ALTER TABLE notes DROP title;
-ALTER TABLE notes ADD title text;
+-- Release 0.13.0 forgot the rule of a column that was dropped and added again.
+CREATE OR REPLACE TRIGGER _protect_values BEFORE INSERT OR UPDATE ON notes
+FOR EACH ROW EXECUTE FUNCTION community_core.apply_value_rules('{"columns": {}, "dropped": ["title"]}');
 SELECT test.equal(string_agg(check_name, ' '), 'column_without_rule') FROM faults;
 SELECT community_core.create_value_rules('notes', '{"title": "text 20"}');
 

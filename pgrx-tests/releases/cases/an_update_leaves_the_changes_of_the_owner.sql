@@ -7,8 +7,11 @@ DROP POLICY community_posts_insert_own ON forum.community_posts;
 DROP INDEX forum.idx_community_posts_author;
 DROP FUNCTION forum.start_goal;
 CREATE OR REPLACE FUNCTION forum.pin_post(post_id uuid, pinned boolean DEFAULT true) RETURNS boolean LANGUAGE sql AS 'SELECT false';
-SELECT community_core.protect_columns('forum.community_posts', immutable => '{author_id, title}');
-SELECT community_core.create_value_rules('forum.community_posts', '{"title": "text 20"}');
+-- In this release, the owner's calls replaced the module's lists.
+CREATE OR REPLACE TRIGGER _protect_columns BEFORE INSERT OR UPDATE ON forum.community_posts
+FOR EACH ROW EXECUTE FUNCTION community_core.protect_row('{"immutable": ["author_id", "title"]}');
+CREATE OR REPLACE TRIGGER _protect_values BEFORE INSERT OR UPDATE ON forum.community_posts
+FOR EACH ROW EXECUTE FUNCTION community_core.apply_value_rules('{"columns": {"title": "text 20"}}');
 SELECT community_core.drop_retention_policy('spaces.donations', 'delete_settled_at');
 
 -- The release has changed three of these objects, and adds a trigger, a grant and an index to the table.

@@ -5,10 +5,10 @@ use super::quota_settings;
 use super::rule::ValueRule;
 use super::spec::{Quota, Sentences, ValueRules};
 use crate::attachment::locks::SetupLocks;
-use crate::attachment::{check, store};
+use crate::attachment::{check, module_base, module_script, store};
 use crate::error;
 use crate::pg::arguments::Document;
-use crate::pg::catalog::{self, qualified_name};
+use crate::pg::catalog::{self, lookup, qualified_name};
 use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeMap;
@@ -20,6 +20,8 @@ pub fn parse_text_map(document: Option<Document>, argument: &str) -> TextMap {
         .unwrap_or_else(|_| error::raise(error::input::not_texts(argument)))
 }
 
+/// Replaces the table's rules. On a module's table, the owner's call keeps the module's rules, and
+/// the module's call keeps the owner's.
 pub fn attach(table: Oid, columns: TextMap, sentences: TextMap, quota: Option<String>) {
     catalog::require_own_table(table);
 
@@ -27,20 +29,27 @@ pub fn attach(table: Oid, columns: TextMap, sentences: TextMap, quota: Option<St
         // Called only to raise an error for an unknown rule, such as `emial`.
         ValueRule::parse(rule);
     }
-    let rules = ValueRules {
+    let given = ValueRules {
         columns,
-        dropped: Vec::new(),
+        ..ValueRules::default()
     };
-    check::require_valid(table, &rules);
+    check::require_valid(table, &given);
     let sentences = by_column(&catalog::open(table), sentences);
+    if !module_script::is_running() {
+        refuse_weaker_rules(table, &given);
+    }
+    let quota = complete_quota(table, quota);
 
-    let mut locks = SetupLocks::default().for_write(table, &rules);
+    let mut locks = SetupLocks::default().for_write(table, &complete_rules(table, &given));
     if quota.is_none() {
         locks = locks.for_removal(table, &Quota::default());
     }
     locks.acquire();
 
-    store::write(table, &rules);
+    // Another session may have changed the stored rules before the lock was acquired.
+    store::write(table, &complete_rules(table, &given));
+    let mut sentences = module_base::complete(table, sentences);
+    sentences.columns.retain(|name, _| has_column(table, name));
     store::write(table, &sentences);
 
     let Some(quota) = quota else {
@@ -51,6 +60,48 @@ pub fn attach(table: Oid, columns: TextMap, sentences: TextMap, quota: Option<St
     let quota = Quota { quota };
     check::require_valid(table, &quota);
     store::write(table, &quota);
+}
+
+fn has_column(table: Oid, name: &str) -> bool {
+    lookup::column_number(table, name).is_some()
+}
+
+fn complete_rules(table: Oid, given: &ValueRules) -> ValueRules {
+    let mut rules = module_base::complete(table, given.clone());
+    let mut all = std::mem::take(&mut rules.absent);
+    all.append(&mut rules.columns);
+    (rules.columns, rules.absent) = all
+        .into_iter()
+        .partition(|(name, _)| has_column(table, name));
+    rules
+}
+
+fn refuse_weaker_rules(table: Oid, given: &ValueRules) {
+    let of_module = module_base::recorded::<ValueRules>(table).unwrap_or_default();
+    for (name, rule) in &of_module.columns {
+        if let Some(own) = given.columns.get(name)
+            && !ValueRule::parse(own).is_as_strict_as(ValueRule::parse(rule))
+        {
+            error::raise(error::input::weaker_than_module(name, own, rule));
+        }
+    }
+}
+
+/// A table has one quota, which is its module's if that has any.
+fn complete_quota(table: Oid, given: Option<String>) -> Option<String> {
+    let of_module = || module_base::recorded::<Quota>(table).map(|one| one.quota);
+    if module_script::is_running() {
+        let stored = store::read::<Quota>(table).map(|one| one.quota);
+        return given.or(stored.filter(|_| of_module().is_none()));
+    }
+
+    let of_module = of_module();
+    if let (Some(given), Some(of_module)) = (&given, &of_module)
+        && given != of_module
+    {
+        error::raise(error::input::other_quota_than_module(of_module));
+    }
+    of_module.or(given)
 }
 
 /// Groups the sentences by their first word, and raises an error if that is not a column.
@@ -77,8 +128,13 @@ fn by_column(table: &PgRelation, sentences: TextMap) -> Sentences {
     spec
 }
 
+/// Removes the rules, except those of a module.
 pub fn detach(table: Oid) {
     catalog::require_own_table(table);
+    if module_base::recorded::<Sentences>(table).is_some() {
+        return attach(table, TextMap::new(), TextMap::new(), None);
+    }
+
     SetupLocks::default()
         .for_removal(table, &ValueRules::default())
         .for_removal(table, &Sentences::default())

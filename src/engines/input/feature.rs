@@ -38,7 +38,7 @@ impl FeatureSpec for ValueRules {
     }
 
     fn triggers(&self) -> Vec<TriggerDefinition> {
-        if self.columns.is_empty() {
+        if self.columns.is_empty() && self.absent.is_empty() {
             return Vec::new();
         }
         vec![TriggerDefinition::per_row(
@@ -49,8 +49,17 @@ impl FeatureSpec for ValueRules {
     }
 
     fn resolve_names(&mut self, names: &mut NameResolver) {
+        let mut former = std::mem::take(&mut self.absent);
+        former.extend(self.columns.clone());
         names.marked_column_keys(&mut self.columns);
-        self.dropped.extend(names.uses.dropped.iter().cloned());
+        for (name, rule) in former {
+            for heir in names.heirs(&name) {
+                self.columns.entry(heir).or_insert(rule.clone());
+            }
+            if !self.columns.contains_key(&name) {
+                self.absent.insert(name, rule);
+            }
+        }
     }
 
     fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
@@ -75,7 +84,8 @@ impl FeatureSpec for ValueRules {
 
 impl FeatureHooks for ValueRules {
     fn marked_columns(&self) -> Vec<&String> {
-        self.columns.keys().chain(&self.dropped).collect()
+        let former = self.absent.keys().chain(&self.dropped);
+        self.columns.keys().chain(former).collect()
     }
 
     fn create_call(&self, table: &Table) -> Option<String> {
@@ -103,6 +113,8 @@ impl FeatureSpec for Sentences {
 
     fn resolve_names(&mut self, names: &mut NameResolver) {
         names.marked_column_keys(&mut self.columns);
+        // A column's constraints are dropped with it, so its messages need no notice.
+        names.uses.dropped.clear();
     }
 
     /// Reports nothing. The application may drop a constraint, whose message is then unused.

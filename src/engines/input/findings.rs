@@ -1,5 +1,5 @@
-//! The health check for columns that lost their value rule, because a migration dropped them and
-//! added them again.
+//! The health check for columns that lost their value rule, because they were dropped under a
+//! release before 0.14.0, and added again.
 
 use super::spec::ValueRules;
 use crate::attachment::finding::Finding;

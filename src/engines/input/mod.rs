@@ -20,7 +20,6 @@ pub mod quota_settings;
 mod rule;
 mod signup;
 pub mod spec;
-mod upsert;
 mod values;
 
 use crate::attachment::store;

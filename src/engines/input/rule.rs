@@ -75,6 +75,11 @@ impl ValueRule {
         })
     }
 
+    /// Checks whether this rule is of the same kind as `other`, and has no higher limit.
+    pub fn is_as_strict_as(self, other: ValueRule) -> bool {
+        self.kind == other.kind && self.limit <= other.limit
+    }
+
     pub fn fits(self, family: TypeFamily) -> bool {
         match self.kind {
             RuleKind::List => family == TypeFamily::Array,

@@ -3,8 +3,7 @@
 
 use super::rule::ValueRule;
 use super::spec::ValueRules;
-use super::upsert;
-use crate::attachment::argument;
+use crate::attachment::{argument, upsert};
 use crate::error;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{Column, column_value, lookup, triggers};

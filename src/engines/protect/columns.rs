@@ -10,24 +10,23 @@
 //! | `functions` | fails unless default | fails on a change | exempt |
 //!
 //! An UPDATE that moves a row to another partition also fires the triggers of INSERT, which let the
-//! row pass.
+//! row pass. An INSERT keeps a `maintained` or `server` key that a stored row has, so that an upsert
+//! finds that row.
 
 use super::spec::Protection;
-use crate::attachment::argument;
+use super::{moves, order};
+use crate::attachment::{argument, upsert};
 use crate::error::{self, protect as errors};
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, lookup, triggers};
 use crate::pg::rows::column_default::{ColumnDefault, DefaultEvaluator, OwnMemory};
-use crate::pg::rows::partition_move;
 use crate::pg::rows::row::{StoredColumn, TriggerTuple, is_same};
 use crate::pg::rows::upsert::WriteKind;
-use crate::pg::transaction::rollback;
+use crate::pg::rows::{partition_move, unique_conflict};
 use crate::pg::writer;
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, PgRelation};
-use rustc_hash::FxHashMap;
-use std::cell::RefCell;
 
 /// A table's protected columns with their types and defaults. It is cached per trigger, so that
 /// they are not looked up for each row.
@@ -36,6 +35,8 @@ struct ProtectedTable {
     /// this cache entry.
     tables: Vec<pg_sys::Oid>,
     name: String,
+    /// The table has a copy of this trigger that fires earlier, and does its work.
+    is_superseded: bool,
     /// The table that was passed to `protect_columns`. For a partition, that is usually the
     /// partitioned table.
     origin: pg_sys::Oid,
@@ -49,10 +50,11 @@ struct ProtectedTable {
     /// Columns that clients must change through a function, each with the call that the error's
     /// hint suggests, such as `publish_post(id)`.
     functions: Vec<(ProtectedColumn, String)>,
-    /// The primary key, if it has one column. A client's UPDATE silently keeps its old value,
-    /// unless its list makes the change fail. So an upsert by email address cannot change a row's
-    /// `id`, even if no list has that column.
+    /// The primary key, if it has one column. No client changes it, even if no list has it. An upsert
+    /// by email address keeps the old `id`, and any other UPDATE fails unless its list ignores it.
     key: Option<ProtectedColumn>,
+    /// The numbers of the columns on which an upsert can find a conflict.
+    unique_columns: Vec<i16>,
     /// The memory context of the columns' default expressions. Declared last, so that it is dropped
     /// after the fields that point into it.
     _memory: OwnMemory,
@@ -73,22 +75,6 @@ impl Cacheable for ProtectedTable {
 
 backend_state! {
     static CACHE: &'static TriggerCache<ProtectedTable> = TriggerCache::leak();
-    /// For each partition, the subtransaction of each row that was moved in with a value that no
-    /// new row may have, and whose AFTER INSERT trigger has not fired yet. That trigger cannot tell
-    /// which rows these are, so it accepts as many such rows as there are here.
-    static MOVED_IN: RefCell<FxHashMap<pg_sys::Oid, Vec<pg_sys::SubTransactionId>>> = {
-        rollback::subscribe(forget_moves);
-        RefCell::default()
-    };
-}
-
-fn forget_moves(first: pg_sys::SubTransactionId) {
-    MOVED_IN.with_borrow_mut(|moved| {
-        moved.retain(|_, rows| {
-            while rows.pop_if(|by| *by >= first).is_some() {}
-            !rows.is_empty()
-        })
-    });
 }
 
 pub fn protect<'a>(
@@ -102,15 +88,16 @@ pub fn protect<'a>(
     let user = catalog::current_user();
     let (old, new) = TriggerTuple::old_and_new(trigger);
     let mut new = new?;
+    if protected.is_superseded {
+        return Some(new.into_result());
+    }
+
+    // Track the owner's moves only inside a trigger. There, a foreign key's ON UPDATE CASCADE moves
+    // a row as the owner, and its AFTER triggers then fire as the client.
     let is_owner = catalog::has_privileges_of(user, protected.owner);
-    // Track the owner's moves only inside a trigger, because tracking evaluates defaults. There, a
-    // foreign key's ON UPDATE CASCADE moves a row as the owner, and its AFTER triggers then fire as
-    // the client.
-    let is_moved = if identity.is_before {
-        (!is_owner || writer::trigger_depth() > 1) && protected.note_move(trigger, &new)
-    } else {
-        protected.take_move(&new)
-    };
+    let is_moved = identity.is_before
+        && (!is_owner || writer::trigger_depth() > 1)
+        && protected.note_move(trigger, &new);
     if is_moved || is_owner {
         return Some(new.into_result());
     }
@@ -136,7 +123,9 @@ impl ProtectedTable {
     fn of(trigger: &PgTrigger, identity: &catalog::TriggerIdentity) -> ProtectedTable {
         let relation = &identity.relation;
         let name = catalog::qualified_name(relation);
-        let protection: Protection = argument::of(trigger);
+        // An earlier release may have stored a name in `dropped` whose column has returned.
+        let protection = argument::of::<Protection>(trigger)
+            .for_columns(|name| catalog::has_column(relation, name));
         let memory = OwnMemory::new();
 
         // Look for defaults in the ancestors too. ATTACH PARTITION does not copy the parent's
@@ -152,6 +141,8 @@ impl ProtectedTable {
 
         let origin = triggers::origin(trigger);
         ProtectedTable {
+            is_superseded: order::is_superseded(trigger.name().unwrap_or_default(), relation.oid()),
+            unique_columns: unique_conflict::key_columns(relation),
             tables: oids,
             origin,
             owner: catalog::owner(&catalog::open(origin)),
@@ -177,21 +168,12 @@ impl ProtectedTable {
     /// Returns true in a BEFORE INSERT trigger whose row comes from another partition.
     fn note_move(&self, trigger: &PgTrigger, new: &TriggerTuple) -> bool {
         let is_moved = partition_move::is_arriving(trigger, self.origin);
-        if is_moved && self.column_without_default(new).is_some() {
-            let by = rollback::subtransaction();
-            MOVED_IN.with_borrow_mut(|moved| moved.entry(self.tables[0]).or_default().push(by));
+        if is_moved {
+            for column in self.checked_columns() {
+                moves::allow(self.tables[0], column.stored, new);
+            }
         }
         is_moved
-    }
-
-    /// Returns true in an AFTER INSERT trigger whose row counts as one of [`MOVED_IN`].
-    fn take_move(&self, new: &TriggerTuple) -> bool {
-        let partition = &self.tables[0];
-        MOVED_IN.with_borrow(|moved| moved.contains_key(partition))
-            && self.column_without_default(new).is_some()
-            && MOVED_IN
-                .with_borrow_mut(|moved| moved.get_mut(partition)?.pop())
-                .is_some()
     }
 
     /// Returns the columns whose submitted values are silently replaced: `maintained`, and also
@@ -203,12 +185,27 @@ impl ProtectedTable {
 
     fn reset_to_defaults(&self, new: &mut TriggerTuple, is_service: bool) {
         let evaluator = DefaultEvaluator::new();
-        let changed: Vec<_> = self
+        let (mut keys, others): (Vec<_>, Vec<_>) = self
             .ignored_columns(is_service)
             .map(|column| (column.stored, evaluator.value(&column.default)))
             .filter(|(stored, default)| !is_same(*stored, new.value(*stored), *default))
-            .collect();
-        new.replace(&changed);
+            .partition(|(stored, _)| {
+                self.unique_columns.contains(&stored.number) && new.value(*stored).is_some()
+            });
+        new.replace(&others);
+
+        // Keep a key with which the row conflicts, because it is then never inserted. Resetting one
+        // key can end the conflict of another, so search until all remaining ones conflict.
+        while !keys.is_empty() {
+            let numbers: Vec<_> = keys.iter().map(|(stored, _)| stored.number).collect();
+            let found = upsert::lock_conflicts(self.tables[0], &numbers, new);
+            let unknown = keys.extract_if(.., |(stored, _)| !found.contains(&stored.number));
+            let unknown: Vec<_> = unknown.collect();
+            if unknown.is_empty() {
+                break;
+            }
+            new.replace(&unknown);
+        }
     }
 
     fn keep_old_values(
@@ -228,7 +225,6 @@ impl ProtectedTable {
 
         let mut kept: Vec<_> = self
             .ignored_columns(is_service)
-            .chain(&self.key)
             .filter(is_changed)
             .collect();
 
@@ -254,6 +250,14 @@ impl ProtectedTable {
             }
         }
 
+        if let Some(key) = self.key.as_ref().filter(is_changed) {
+            let is_kept = kept.iter().any(|column| column.name == key.name);
+            if !is_kept && kind == WriteKind::Plain && !key.is_truncated_to_milliseconds(old, new) {
+                error::raise(errors::immutable(&key.name, &self.name));
+            }
+            kept.push(key);
+        }
+
         let kept: Vec<_> = kept
             .iter()
             .map(|column| (column.stored, old.value(column.stored)))
@@ -261,15 +265,21 @@ impl ProtectedTable {
         new.replace(&kept);
     }
 
-    /// Returns a column of `initial` or `functions` that has another value than its default. Skips
-    /// those that are also in `server`, whose first value a trigger may choose.
-    fn column_without_default(&self, new: &TriggerTuple) -> Option<&ProtectedColumn> {
+    /// Returns the columns of `initial` and `functions`. Skips the functions' columns that are also
+    /// in `server`, whose first value a trigger may choose.
+    fn checked_columns(&self) -> impl Iterator<Item = &ProtectedColumn> {
         let is_reset =
             |column: &&ProtectedColumn| self.server.iter().any(|reset| reset.name == column.name);
         let functions = self.functions.iter().map(|(column, _)| column);
-        let functions = functions.filter(|column| !is_reset(column));
-        let mut columns = self.initial.iter().chain(functions);
-        columns.find(|column| !column.has_default(new))
+        let functions = functions.filter(move |column| !is_reset(column));
+        self.initial.iter().chain(functions)
+    }
+
+    /// Returns a checked column that has neither its default nor a value from another partition.
+    fn column_without_default(&self, new: &TriggerTuple) -> Option<&ProtectedColumn> {
+        self.checked_columns().find(|column| {
+            !moves::take(self.tables[0], column.stored, new) && !column.has_default(new)
+        })
     }
 }
 

@@ -1,6 +1,7 @@
 //! Defines the triggers of `protect_columns`, and updates and checks its column lists after a
 //! migration.
 
+use super::order::{self, FIRST_TRIGGER, TRIGGER};
 use super::spec::Protection;
 use crate::attachment::feature::{Engine, FeatureHooks, FeatureSpec};
 use crate::attachment::literal::{document, text_array};
@@ -11,26 +12,23 @@ use crate::attachment::trigger::TriggerDefinition;
 use crate::pg::query::{self, Snapshot};
 
 const FUNCTION: &str = "protect_row";
-pub const TRIGGER: &str = "_protect_columns";
 
-/// Returns a row if some role can insert into table $1 without having its owner's privileges. If
-/// $3 is not NULL, the role must be able to name that column. `service_role` and its members count
-/// only if $2 is true. Under row-level security, any policy that covers INSERT is assumed to admit
-/// every role.
+/// Returns a row if some role can insert into table $1 without having its owner's privileges.
+/// `service_role` and its members count only if $2 is true. Under row-level security, any policy
+/// that covers INSERT is assumed to admit every role.
 const HAS_CLIENT: &str = "
 SELECT true FROM pg_class c, pg_roles r
 WHERE c.oid = $1 AND r.rolname !~ '^pg_' AND NOT pg_has_role(r.oid, c.relowner, 'USAGE')
-  AND coalesce(has_column_privilege(r.oid, c.oid, $3, 'INSERT'), has_any_column_privilege(r.oid, c.oid, 'INSERT'))
+  AND has_any_column_privilege(r.oid, c.oid, 'INSERT')
   AND (NOT c.relrowsecurity OR r.rolbypassrls OR EXISTS (SELECT FROM pg_policy WHERE polrelid = $1 AND polcmd IN ('a', '*')))
   AND ($2 OR pg_has_role(r.oid, to_regrole('service_role'), 'USAGE') IS NOT TRUE)
 LIMIT 1";
 
 impl Protection {
     /// Checks whether a role to which the protection of `column` applies can insert into the table.
-    /// With `sent`, it must also be able to name that column in its INSERT.
-    pub(super) fn has_client(&self, table: &Table, column: &String, sent: Option<&str>) -> bool {
+    fn has_client(&self, table: &Table, column: &String) -> bool {
         let binds_service = self.maintained.contains(column);
-        let arguments = [table.oid.into(), binds_service.into(), sent.into()];
+        let arguments = [table.oid.into(), binds_service.into()];
         Snapshot::Latest.run(|| query::is_true(HAS_CLIENT, &arguments))
     }
 }
@@ -41,17 +39,22 @@ impl FeatureSpec for Protection {
         &ENGINE
     }
 
-    /// Triggers fire in name order, and `_` sorts before lowercase letters. So a trigger such as
-    /// `set_updated_at` runs later, and its change is not mistaken for the client's.
+    /// The names in `dropped` count too, so that their columns are protected as soon as they return.
     fn triggers(&self) -> Vec<TriggerDefinition> {
+        let all = || [Some(self), self.dropped.as_deref()].into_iter().flatten();
         let mut triggers = Vec::new();
-        let mut add =
-            |name, events| triggers.push(TriggerDefinition::per_row(name, events, FUNCTION));
-        if self.columns().next().is_some() {
-            add(TRIGGER, "BEFORE INSERT OR UPDATE");
+        if all().any(|lists| lists.columns().next().is_some()) {
+            let events = "BEFORE INSERT OR UPDATE";
+            triggers.push(TriggerDefinition::per_row(TRIGGER, events, FUNCTION));
+            let first = TriggerDefinition::per_row(FIRST_TRIGGER, events, FUNCTION);
+            triggers.push(first.only_if(order::needs_first_trigger));
         }
-        if !self.initial.is_empty() || !self.functions.is_empty() {
-            add("_protect_initial", "AFTER INSERT");
+        if all().any(|lists| !lists.initial.is_empty() || !lists.functions.is_empty()) {
+            triggers.push(TriggerDefinition::per_row(
+                "_protect_initial",
+                "AFTER INSERT",
+                FUNCTION,
+            ));
         }
         triggers
     }
@@ -68,10 +71,7 @@ impl FeatureSpec for Protection {
             names.marked_columns(list);
         }
         names.marked_column_keys(&mut self.functions);
-        if !names.uses.dropped.is_empty() {
-            let dropped = self.dropped.get_or_insert_default();
-            dropped.extend_from(&before, |name| names.uses.dropped.contains(name));
-        }
+        self.inherit(&before, |name| names.heirs(name));
     }
 
     /// Warns of a protected NOT NULL column without a default, unless it is listed in `immutable`,
@@ -85,9 +85,7 @@ impl FeatureSpec for Protection {
 
         let table = check.table;
         for name in table.required_columns() {
-            let needs_default =
-                self.columns().any(|own| *own == name) && !self.immutable.contains(&name);
-            if needs_default && self.has_client(table, &name, None) {
+            if self.guards_insert(&name) && self.has_client(table, &name) {
                 let text = format!(
                     "column \"{name}\" of {} is NOT NULL and has no default, so a client's INSERT fails",
                     table.name
@@ -107,6 +105,11 @@ impl FeatureHooks for Protection {
     fn marked_columns(&self) -> Vec<&String> {
         let dropped = self.dropped.iter().flat_map(|dropped| dropped.columns());
         self.columns().chain(dropped).collect()
+    }
+
+    /// An attached partition can bring triggers of its own.
+    fn after_ddl(&self, table: &Table) {
+        order::add_first_trigger(table.oid);
     }
 
     fn create_call(&self, table: &Table) -> Option<String> {

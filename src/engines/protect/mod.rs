@@ -6,13 +6,14 @@
 //! protected columns.
 //!
 //! [`attach`] stores the column lists ([`spec`]) as the argument of the triggers, and [`columns`]
-//! enforces them. [`feature`] keeps them valid through migrations, and [`findings`] reports columns
-//! that a migration left unprotected, and triggers and upserts that the protection defeats.
+//! enforces them. [`order`] makes that happen before the application's triggers, and [`moves`]
+//! exempts rows from another partition. [`feature`] keeps the lists valid through migrations.
 
 mod attach;
 mod columns;
 mod feature;
-pub mod findings;
+mod moves;
+pub mod order;
 pub mod spec;
 
 use crate::error::required;
@@ -33,13 +34,13 @@ fn protect_columns(
     let _snapshot = Snapshot::PerQuery.enter();
     attach::attach(
         required(table, "table").oid(),
-        &spec::Protection {
+        spec::Protection {
             maintained: required(maintained, "maintained").0,
             immutable: required(immutable, "immutable").0,
             server: required(server, "server").0,
             initial: required(initial, "initial").0,
             functions: attach::parse_functions(required(functions, "functions").0),
-            dropped: None,
+            ..spec::Protection::default()
         },
     );
 }

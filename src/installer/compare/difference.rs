@@ -5,6 +5,7 @@
 use super::describe::{FactKey, SchemaDescription};
 use super::kind::ObjectKind;
 use super::{rollup_list, value_list};
+use crate::attachment::module_base;
 use std::collections::{HashMap, HashSet};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -122,7 +123,9 @@ fn is_satisfied(key: &FactKey, wanted: &str, found: &str) -> bool {
         || wanted.strip_suffix(" NOT VALID") == Some(found)
         || match key.kind {
             ObjectKind::Constraint | ObjectKind::EnumType => value_list::extends(found, wanted),
-            ObjectKind::Trigger => rollup_list::extends(found, wanted),
+            ObjectKind::Trigger => {
+                rollup_list::extends(found, wanted) || module_base::extends(found, wanted)
+            }
             _ => false,
         }
 }

@@ -56,6 +56,8 @@ fn missing_triggers(engines: &[&'static Engine]) -> Vec<(Attachment, TriggerDefi
         let is_missing = |wanted: &TriggerDefinition| {
             wanted.is_optional
                 && (can_move_rows || !wanted.is_for_moves)
+                && !(wanted.is_per_row && attachment.is_partition_copy())
+                && (wanted.is_needed_on)(attachment.table.oid)
                 && attachment
                     .triggers
                     .iter()

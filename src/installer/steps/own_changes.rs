@@ -10,6 +10,7 @@
 //! A *create call*, such as `protect_columns()`, configures a feature on a table by creating
 //! triggers.
 
+use crate::attachment::module_base;
 use crate::attachment::trigger_text::TriggerText;
 use crate::error;
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
@@ -84,9 +85,9 @@ impl OwnChanges {
 
             let is_own = match before.get(key) {
                 Some(old) => !has_object(key, old, &there, &found),
-                None => there
-                    .get(key)
-                    .is_some_and(|own| TriggerText::parse(own).is_some()),
+                None => there.get(key).is_some_and(|own| {
+                    TriggerText::parse(own).is_some() && module_base::base_of(own).is_none()
+                }),
             };
             if !is_own || key.kind == ObjectKind::SchemaGrant {
                 continue;

@@ -8,6 +8,7 @@
 use crate::pg::query::{self, Snapshot};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::transaction::table_lock::lock_all;
+use crate::pg::utf8;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
 use std::ffi::CString;
@@ -45,9 +46,17 @@ fn update_trigger(table: Oid, update: &str, arguments: &[DatumWithOid]) {
     }
 }
 
-/// Creates a copy of a trigger on another table. Skips a trigger with a WHEN clause, which is a
-/// user's code. With `after_each_delete`, the copy is an AFTER DELETE row trigger.
-pub fn copy_trigger(trigger: Oid, table: Oid, after_each_delete: bool) {
+/// How a copy differs from its trigger.
+#[derive(Clone, Copy)]
+pub enum TriggerCopy<'a> {
+    Same,
+    AfterEachDelete,
+    Named(&'a str),
+}
+
+/// Creates a copy of a trigger on `table`. Skips a trigger with a WHEN clause, which is a user's
+/// code.
+pub fn copy_trigger(trigger: Oid, table: Oid, copy: TriggerCopy) {
     let definition =
         "SELECT pg_get_triggerdef(oid) FROM pg_trigger WHERE oid = $1 AND tgqual IS NULL";
     for definition in
@@ -62,11 +71,15 @@ pub fn copy_trigger(trigger: Oid, table: Oid, after_each_delete: bool) {
             let raw = (*(*statements).elements)
                 .ptr_value
                 .cast::<pg_sys::RawStmt>();
-            if after_each_delete {
-                let statement = &mut *(*raw).stmt.cast::<pg_sys::CreateTrigStmt>();
-                statement.row = true;
-                statement.timing = pg_sys::TRIGGER_TYPE_AFTER as i16;
-                statement.events = pg_sys::TRIGGER_TYPE_DELETE as i16;
+            let statement = &mut *(*raw).stmt.cast::<pg_sys::CreateTrigStmt>();
+            match copy {
+                TriggerCopy::Same => (),
+                TriggerCopy::AfterEachDelete => {
+                    statement.row = true;
+                    statement.timing = pg_sys::TRIGGER_TYPE_AFTER as i16;
+                    statement.events = pg_sys::TRIGGER_TYPE_DELETE as i16;
+                }
+                TriggerCopy::Named(name) => statement.trigname = utf8::to_server(name),
             }
 
             pg_sys::CreateTrigger(

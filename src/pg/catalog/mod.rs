@@ -229,6 +229,14 @@ pub fn may_select(relation: pg_sys::Oid) -> bool {
     access == pg_sys::AclResult::ACLCHECK_OK
 }
 
+/// Checks whether the current user has been granted SELECT on this single column.
+pub fn may_select_column(relation: pg_sys::Oid, number: i16) -> bool {
+    let select = pg_sys::ACL_SELECT as pg_sys::AclMode;
+    // SAFETY: reads the access list of a column, and raises an ordinary ERROR for an unknown one.
+    let access = unsafe { pg_sys::pg_attribute_aclcheck(relation, number, current_user(), select) };
+    access == pg_sys::AclResult::ACLCHECK_OK
+}
+
 /// Checks whether the current user has USAGE on the schema.
 pub fn may_use_schema(schema: pg_sys::Oid) -> bool {
     let usage = pg_sys::AclMode::from(pg_sys::ACL_USAGE);

@@ -6,6 +6,7 @@
 //! because `lower` is not leakproof.
 
 use super::row::{StoredColumn, TriggerTuple, is_same};
+use crate::pg::trees::tree;
 use pgrx::pg_sys::ffi::pg_guard_ffi_boundary;
 use pgrx::{PgRelation, pg_sys};
 use std::iter::zip;
@@ -22,10 +23,59 @@ unsafe extern "C-unwind" {
 
 const MAX_KEYS: usize = pg_sys::INDEX_MAX_KEYS as usize;
 
-/// Returns the `ctid` of a conflicting row with the same value in `compared`, for each valid,
-/// non-deferrable unique index that begins with a plain column. This ignores privileges and row-level
-/// security. Raises the errors of the indexes' expressions, which run as the current user.
-pub fn find(new: &TriggerTuple, compared: StoredColumn) -> Vec<pg_sys::ItemPointerData> {
+#[derive(Clone, Copy)]
+pub enum ConflictSearch<'a> {
+    /// Finds rows with the same value in this column, in indexes that begin with a plain column.
+    SameValue(StoredColumn),
+    /// Searches the indexes that use one of these columns.
+    KeysWith(&'a [i16]),
+}
+
+pub struct Conflict {
+    pub row: pg_sys::ItemPointerData,
+    /// The columns that were compared: those of the index, and that of `SameValue`.
+    pub columns: Vec<i16>,
+}
+
+/// Returns the columns that the valid, non-deferrable unique indexes of the trigger's table use.
+pub fn key_columns(table: &PgRelation) -> Vec<i16> {
+    let indexes = table.indices(pg_sys::AccessShareLock as _);
+    // SAFETY: each index is open.
+    let columns = indexes.flat_map(|index| unsafe { columns_of_key(index.as_ptr()) });
+    columns.collect()
+}
+
+/// Returns nothing unless ON CONFLICT can use the index.
+///
+/// # Safety
+/// `index` is an open index.
+unsafe fn columns_of_key(index: pg_sys::Relation) -> Vec<i16> {
+    // SAFETY: `indkey` has an element for each key column, which is 0 for an expression. The
+    // expressions are over one relation, whose number is 1.
+    unsafe {
+        let form = &*(*index).rd_index;
+        if !(form.indisunique && form.indimmediate && form.indisvalid) {
+            return Vec::new();
+        }
+        let mut columns = form
+            .indkey
+            .values
+            .as_slice(form.indnkeyatts as usize)
+            .to_vec();
+        if columns.contains(&0) {
+            columns.extend(tree::columns(
+                pg_sys::RelationGetIndexExpressions(index).cast(),
+            ));
+        }
+        columns.retain(|number| *number > 0);
+        columns
+    }
+}
+
+/// Returns a conflicting row for each valid, non-deferrable unique index that has one. This ignores
+/// privileges and row-level security. Raises the errors of the indexes' expressions, which run as
+/// the current user.
+pub fn find(new: &TriggerTuple, wanted: ConflictSearch) -> Vec<Conflict> {
     let table = std::ptr::from_ref(new.relation).cast_mut();
     // SAFETY: the trigger's table is open, and the new row has its descriptor. The executor state
     // owns the slots and the memory of the searches. After an ERROR, the abort releases their pins.
@@ -51,7 +101,7 @@ pub fn find(new: &TriggerTuple, compared: StoredColumn) -> Vec<pg_sys::ItemPoint
         // The INSERT holds this lock on each index already.
         let found = PgRelation::from_pg(table)
             .indices(pg_sys::RowExclusiveLock as _)
-            .filter_map(|index| search(table, index.as_ptr(), state, compared))
+            .filter_map(|index| search(table, index.as_ptr(), state, wanted))
             .collect();
 
         pg_sys::MemoryContextSwitchTo(caller);
@@ -63,13 +113,13 @@ pub fn find(new: &TriggerTuple, compared: StoredColumn) -> Vec<pg_sys::ItemPoint
 
 /// # Safety
 /// `index` is an open index of `table`. The scan tuple of the per-tuple context of `state` is a row
-/// of that table, and `compared` is one of its columns. There is an active snapshot.
+/// of that table, to which the columns in `wanted` belong. There is an active snapshot.
 unsafe fn search(
     table: pg_sys::Relation,
     index: pg_sys::Relation,
     state: *mut pg_sys::EState,
-    compared: StoredColumn,
-) -> Option<pg_sys::ItemPointerData> {
+    wanted: ConflictSearch,
+) -> Option<Conflict> {
     // SAFETY: the calls and the scan keys are those of ExecCheckIndexConstraints and
     // check_exclusion_or_unique_constraint. An index has at most INDEX_MAX_KEYS columns, and
     // BuildIndexInfo or BuildSpeculativeIndexInfo gives it an operator for each key column. Only the
@@ -78,9 +128,15 @@ unsafe fn search(
     unsafe {
         let form = &*(*index).rd_index;
         let columns = form.indkey.values.as_slice(form.indnkeyatts as usize);
-        if !(form.indisunique && form.indimmediate && form.indisvalid) || columns[0] == 0 {
-            return None;
-        }
+        let mut used = columns_of_key(index);
+        let compared = match wanted {
+            ConflictSearch::SameValue(column) if !used.is_empty() && columns[0] != 0 => {
+                Some(column)
+            }
+            ConflictSearch::KeysWith(any) if used.iter().any(|one| any.contains(one)) => None,
+            _ => return None,
+        };
+        used.extend(compared.map(|column| column.number));
 
         let info = pg_sys::BuildIndexInfo(index);
         let context = (*state).es_per_tuple_exprcontext;
@@ -147,13 +203,22 @@ unsafe fn search(
         };
 
         // A period can overlap several rows, and its index can also return rows that do not match.
-        let wanted = value_in(row, compared.number);
+        let has_same = |column: StoredColumn| {
+            is_same(
+                column,
+                value_in(row, column.number),
+                value_in(stored, column.number),
+            )
+        };
         let mut is_found = false;
         while !is_found && pg_sys::index_getnext_slot(scan, forward, stored) {
-            is_found = is_same(compared, wanted, value_in(stored, compared.number))
+            is_found = compared.is_none_or(has_same)
                 && (!(*scan).xs_recheck || zip(&keys, columns).all(matches));
         }
         pg_sys::index_endscan(scan);
-        is_found.then(|| (*stored).tts_tid)
+        is_found.then(|| Conflict {
+            row: (*stored).tts_tid,
+            columns: used,
+        })
     }
 }

@@ -1,9 +1,38 @@
-//! Reads from a row's header whether the running transaction has locked it. SQL can only find out
-//! by trying to lock it.
+//! Locks a row by its `ctid`, and reads from a row's header whether the running transaction has
+//! locked it. SQL can only find out by trying to lock it.
 
 use super::is_own;
 use crate::pg::catalog;
 use pgrx::pg_sys::{self, ItemPointerData, Oid, TransactionId};
+
+/// Locks a row FOR NO KEY UPDATE without checking privileges, and waits for its writer. Returns
+/// false if that version was updated or deleted. `place` is the `ctid` of a row that the running
+/// statement has just read.
+pub fn lock_if_unchanged(table: Oid, mut place: ItemPointerData) -> bool {
+    let table = catalog::open_relation(table, pg_sys::RowShareLock as pg_sys::LOCKMODE);
+    // SAFETY: the statement's snapshot keeps the row from being pruned. The call is that of
+    // ExecOnConflictUpdate. After an ERROR the abort releases the slot's pin. The new command lets
+    // the caller's next snapshot show a change that its own statement has made to the row.
+    unsafe {
+        let slot = pg_sys::table_slot_create(table.as_ptr(), std::ptr::null_mut());
+        let result = pg_sys::table_tuple_lock(
+            table.as_ptr(),
+            &mut place,
+            pg_sys::GetActiveSnapshot(),
+            slot,
+            pg_sys::GetCurrentCommandId(true),
+            pg_sys::LockTupleMode::LockTupleNoKeyExclusive,
+            pg_sys::LockWaitPolicy::LockWaitBlock,
+            0,
+            &mut pg_sys::TM_FailureData::default(),
+        );
+        pg_sys::ExecDropSingleTupleTableSlot(slot);
+        if result != pg_sys::TM_Result::TM_Ok {
+            pg_sys::CommandCounterIncrement();
+        }
+        result == pg_sys::TM_Result::TM_Ok
+    }
+}
 
 /// Checks whether the transaction has written this row, or has locked it in a mode that keeps an
 /// UPDATE waiting. Returns true if the table is no heap. `place` is the `ctid` of a row that the

@@ -1,5 +1,6 @@
-//! Reads from a parse tree which triggers a statement drops, disables or enables.
+//! Reads from a parse tree which triggers a statement names, drops, disables or enables.
 
+use super::nodes::cast;
 use crate::pg::catalog::lookup::text;
 use crate::pg::trees::ddl_command::DdlEvent;
 use pgrx::PgList;
@@ -70,6 +71,23 @@ impl TriggerCommand {
                 switches,
             })
         }
+    }
+}
+
+/// Returns the table and the trigger's new name after CREATE TRIGGER or ALTER TRIGGER … RENAME.
+pub fn named_trigger(event: &DdlEvent) -> Option<(Oid, String)> {
+    let node = event.tree();
+    // SAFETY: each tag is passed with its struct. Both statements have a relation and a
+    // NUL-terminated name.
+    unsafe {
+        let (table, name) = match cast::<pg_sys::CreateTrigStmt>(node, NodeTag::T_CreateTrigStmt) {
+            Some(create) => (create.relation, create.trigname),
+            None => cast::<pg_sys::RenameStmt>(node, NodeTag::T_RenameStmt)
+                .filter(|rename| rename.renameType == pg_sys::ObjectType::OBJECT_TRIGGER)
+                .map(|rename| (rename.relation, rename.newname))?,
+        };
+        let table = pg_sys::RangeVarGetRelidExtended(table, 0, 0, None, std::ptr::null_mut());
+        Some((table, text(name)?))
     }
 }
 

@@ -8,12 +8,10 @@ SELECT community_core.declare_people('members');
 SELECT community_core.declare_personal_data('letters', 'sender_id', exclude => '{address}');
 \setenv PGOPTIONS
 
-\set said `psql -Xqc 'ALTER TABLE members DROP is_admin, DROP email' -c 'ALTER TABLE letters DROP address' 2>&1`
-SELECT test.holds(:'said' ~ ('NOTICE: +column "' || ended || '.* create call again'), :'said')
-FROM unnest(ARRAY['is_admin" of public.members leaves the protection', 'email" of public.members leaves the value rules',
-                  'address" of public.letters leaves the personal data']) AS ended;
+\set said `psql -Xqc 'ALTER TABLE letters DROP address' 2>&1`
+SELECT test.holds(:'said' ~ 'NOTICE: +column "address" of public.letters leaves the personal data.* create call again', :'said');
 
 \set said `psql -Xqc 'ALTER TABLE members DROP note' -c 'ALTER TABLE members DROP score; ALTER TABLE members ADD score int' 2>&1`
 SELECT test.equal(:'said'::text, '', 'a column without a rule, and one that returns in the same transaction');
-\set said `psql -Xqc 'ALTER TABLE members DROP secret' 2>&1`
-SELECT test.holds(:'said' !~ 'recording|audit', 'a recording remembers an excluded name: ' || :'said');
+\set said `psql -Xqc 'ALTER TABLE members DROP secret, DROP is_admin, DROP email' 2>&1`
+SELECT test.holds(:'said' !~ 'recording|audit|protection|value rules', 'these features remember the names: ' || :'said');

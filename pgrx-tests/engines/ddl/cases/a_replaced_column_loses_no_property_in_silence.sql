@@ -1,12 +1,10 @@
 -- modules: none
 SET search_path = public, community_core;
-CREATE VIEW warning AS SELECT * FROM status() WHERE level <> 'ok' AND check_name IN ('rule_lost', 'column_unprotected', 'column_without_rule');
+CREATE VIEW warning AS SELECT * FROM status() WHERE level <> 'ok' AND check_name = 'rule_lost';
 CREATE TABLE users (id int PRIMARY KEY);
-CREATE TABLE talks (id int PRIMARY KEY, user_id int, verdict text, state text, contact text);
+CREATE TABLE talks (id int PRIMARY KEY, user_id int, verdict text);
 SELECT declare_people('users');
 CREATE TABLE test.rules (name, call) AS VALUES
-    ('state', $$SELECT protect_columns('talks', server => '{state}')$$),
-    ('contact', $$SELECT create_value_rules('talks', '{"contact": "email"}')$$),
     ('verdict', $$SELECT declare_personal_data('talks', 'user_id', exclude => '{verdict}')$$),
     ('user_id', $$SELECT declare_personal_data('talks', 'user_id', exclude => '{verdict}')$$);
 SELECT call FROM test.rules \gexec

@@ -1,0 +1,117 @@
+//! Lets a module and the owner of its table share one trigger argument. A module is a schema that
+//! the extension installs, such as `forum`.
+//!
+//! The forum protects `community_posts.author_id`. If the owner protects an added column, the
+//! trigger lists both, and so it does after a repair or an update of the module. The argument then
+//! repeats the module's part under the key `module`. The installer compares that part with its
+//! definition, because the lists alone do not show a column that a new release no longer protects.
+
+use super::feature::FeatureSpec;
+use super::table::Table;
+use super::trigger_text::TriggerText;
+use super::{module_script, store};
+use crate::state::module_tables;
+use pgrx::pg_sys::Oid;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+
+const BASE: &str = "module";
+
+/// Returns the argument that the table's module has for feature `K`, if there is one.
+pub fn recorded<K: FeatureSpec + DeserializeOwned>(table: Oid) -> Option<K> {
+    let triggers = module_tables::triggers(&Table::existing(table).name);
+    triggers
+        .iter()
+        .find_map(|definition| TriggerText::parse(definition)?.spec())
+}
+
+/// Returns the argument to store for a create call. The owner's call keeps the module's part, and
+/// the module's call keeps the owner's. `K` needs a field `module`.
+pub fn complete<K>(table: Oid, given: K) -> K
+where
+    K: FeatureSpec + Clone + Default + Serialize + DeserializeOwned,
+{
+    let is_module = module_script::is_running();
+    if !is_module && module_tables::installed_module(&Table::existing(table).name).is_none() {
+        return given;
+    }
+
+    let former = || json!(recorded::<K>(table).unwrap_or_default());
+    let (base, own, own_prevails) = if is_module {
+        let Some(stored) = store::read::<K>(table) else {
+            return given;
+        };
+        // Without the key, the owner's call has replaced the module's in a release before 0.14.0.
+        let mut own = json!(stored);
+        let stored_base = own.as_object_mut().and_then(|all| all.shift_remove(BASE));
+        let own_prevails = stored_base.is_some();
+        subtract(&mut own, &stored_base.unwrap_or_else(former));
+        (json!(given), own, own_prevails)
+    } else {
+        (former(), json!(given), true)
+    };
+
+    let mut all = base.clone();
+    add(&mut all, &own, own_prevails);
+    if all != base {
+        all[BASE] = base;
+    }
+    serde_json::from_value(all).unwrap_or(given)
+}
+
+/// Returns the module's part of a trigger's argument, if the owner has added to it.
+pub fn base_of(trigger: &str) -> Option<Value> {
+    let argument: Value = TriggerText::parse(trigger)?.any_argument()?;
+    argument.get(BASE).cloned()
+}
+
+/// Checks whether the trigger `found` is the module's trigger `wanted` with the owner's additions.
+pub fn extends(found: &str, wanted: &str) -> bool {
+    let read = |text| {
+        let trigger = TriggerText::parse(text)?;
+        Some((trigger.head, trigger.any_argument::<Value>()?))
+    };
+    let Some(((head, found), (wanted_head, wanted))) = read(found).zip(read(wanted)) else {
+        return false;
+    };
+
+    let mut complete = found.clone();
+    add(&mut complete, &wanted, false);
+    head == wanted_head && found.get(BASE) == Some(&wanted) && complete == found
+}
+
+/// Adds the elements and keys that `all` lacks, at any depth. With `replaces`, a different value
+/// for an existing key is copied too.
+fn add(all: &mut Value, more: &Value, replaces: bool) {
+    match (all, more) {
+        (Value::Array(all), Value::Array(more)) => {
+            for element in more {
+                if !all.contains(element) {
+                    all.push(element.clone());
+                }
+            }
+        }
+        (Value::Object(all), Value::Object(more)) => {
+            for (key, value) in more {
+                add(all.entry(key).or_insert(value.clone()), value, replaces);
+            }
+        }
+        (all, more) if replaces => *all = more.clone(),
+        _ => (),
+    }
+}
+
+/// Removes the elements and keys that `less` has too, at any depth.
+fn subtract(all: &mut Value, less: &Value) {
+    match (all, less) {
+        (Value::Array(all), Value::Array(less)) => all.retain(|element| !less.contains(element)),
+        (Value::Object(all), Value::Object(less)) => {
+            all.retain(|key, value| less.get(key) != Some(value));
+            for (key, value) in all {
+                subtract(value, less.get(key).unwrap_or(&Value::Null));
+            }
+        }
+        _ => (),
+    }
+}

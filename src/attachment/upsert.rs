@@ -1,0 +1,87 @@
+//! Tells a BEFORE INSERT trigger that its row is an upsert of a stored one.
+//!
+//! A client saves a whole row with `INSERT … ON CONFLICT (id) DO UPDATE`. A value rule must then
+//! accept an invalid `phone` that is older than the rule, and a protected `id` must not be replaced
+//! by its default. The trigger has no old row, so it searches the unique indexes for a conflict.
+//!
+//! Only rows that the current user can read count, so the result reveals nothing about hidden ones.
+
+use crate::pg::catalog::{self, lookup};
+use crate::pg::query::{self, Snapshot, Unpinned};
+use crate::pg::rows::row::{StoredColumn, TriggerTuple};
+use crate::pg::rows::unique_conflict::{self, Conflict, ConflictSearch};
+use crate::pg::transaction::row_lock;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use pgrx::pg_sys::{ItemPointerData, Oid};
+
+/// Returns true if `new` conflicts with a stored row of `table` that has the same value in `column`.
+pub fn repeats_stored_value(table: Oid, column: StoredColumn, new: &TriggerTuple) -> bool {
+    // Both steps of the search need one snapshot, because a concurrent UPDATE gives the row another
+    // `ctid`.
+    let _snapshot = Snapshot::New.enter();
+    !readable_conflicts(table, new, ConflictSearch::SameValue(column)).is_empty()
+}
+
+/// Returns the columns of the unique indexes that include one of `columns`, and in which `new`
+/// conflicts with a stored row. That row is locked, so that the conflict still exists when
+/// PostgreSQL looks for it, and `new` cannot be inserted.
+pub fn lock_conflicts(table: Oid, columns: &[i16], new: &TriggerTuple) -> Vec<i16> {
+    loop {
+        pgrx::check_for_interrupts!();
+        let search = || readable_conflicts(table, new, ConflictSearch::KeysWith(columns));
+        let conflicts = Snapshot::Latest.run(search);
+        // Search again if another transaction has changed or deleted a row meanwhile.
+        let lock = |conflict: &Conflict| row_lock::lock_if_unchanged(table, conflict.row);
+        if conflicts.iter().all(lock) {
+            return conflicts.into_iter().flat_map(|one| one.columns).collect();
+        }
+    }
+}
+
+/// For a partition, it is enough to read the row through a partitioned table above, which usually
+/// has the privileges and policies.
+fn readable_conflicts(table: Oid, new: &TriggerTuple, search: ConflictSearch) -> Vec<Conflict> {
+    let mut sources = [vec![table], lookup::ancestors(table)].concat();
+    sources.retain(|source| catalog::may_use_schema(lookup::schema(*source)));
+    let may_read = |source: Oid, columns: &[i16]| {
+        let is_granted = |name: String| {
+            let number = lookup::column_number(source, &name);
+            number.is_some_and(|number| catalog::may_select_column(source, number))
+        };
+        catalog::may_select(source)
+            || lookup::column_names(table, columns)
+                .into_iter()
+                .all(is_granted)
+    };
+
+    // An index's expression can fail for a value that is not normalized yet. Treat that as "no row
+    // found".
+    let find = || unique_conflict::find(new, search);
+    let mut conflicts = attempt_unless_locked(find).unwrap_or_default();
+    conflicts.retain(|Conflict { row, columns }| {
+        sources.iter().any(|source| {
+            may_read(*source, columns)
+                && (!catalog::is_row_security_active(*source)
+                    || attempt_unless_locked(|| is_visible(*source, table, *row)) == Ok(true))
+        })
+    });
+    conflicts
+}
+
+/// Checks whether the policies of `source` show the current user a row of `table`, which is either
+/// `source` itself or one of its partitions.
+fn is_visible(source: Oid, table: Oid, row: ItemPointerData) -> bool {
+    let name = lookup::RelationName::of(source).unwrap_or_default();
+    let rows = if source == table {
+        format!("ONLY {name} WHERE true")
+    } else {
+        // Without the partition's bounds, the query would lock and search every partition.
+        let bounds = "SELECT pg_get_partition_constraintdef($1)";
+        let bounds = query::value::<String>(bounds, &[table.into()]);
+        format!("{name} WHERE {}", bounds.as_deref().unwrap_or("true"))
+    };
+    let sql = format!(
+        "SELECT true FROM {rows} AND tableoid OPERATOR(pg_catalog.=) $1 AND ctid OPERATOR(pg_catalog.=) $2"
+    );
+    query::is_true(Unpinned(&sql), &[table.into(), row.into()])
+}
