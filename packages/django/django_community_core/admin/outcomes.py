@@ -32,7 +32,7 @@ EXPLANATIONS = {
     "not audited": "The table is no longer audited.",
     "stays with parent": "It belongs to a row that stays.",
     "stays with transaction": "The change that the request was about cannot be undone.",
-    "inexact": "Its former state cannot be restored exactly. The checkbox below says why.",
+    "inexact": "Its former state cannot be restored exactly, for the reason below.",
     # The admin itself adds this one, in undo.py.
     "reference emptied": "It is restored without its reference to a deleted row.",
 }

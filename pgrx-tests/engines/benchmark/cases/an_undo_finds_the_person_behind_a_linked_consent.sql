@@ -12,19 +12,19 @@ SELECT publish(), audit_tables();
 SELECT set_option('consents', 'record', 'changes');
 
 CALL mistake('34', 'UPDATE consents SET is_revoked = true WHERE profile_id = 7');
-SELECT test.equal(ARRAY[state, detail], '{55000, ""}', 'the person''s own withdrawal gets no offer') FROM refusal(undo());
+SELECT test.holds(state = '55000' AND offer IS NULL, 'the person''s own withdrawal gets no offer') FROM refusal(undo());
 UPDATE consents SET is_revoked = false;
 
 CALL mistake('7', 'UPDATE consents SET is_revoked = true WHERE profile_id = 7');
-SELECT test.holds(offer ~ 'check of 1 consents', offer) FROM refusal(undo());
-SELECT undo(skip => '{check of 1 consents}') \gexec
+SELECT test.equal(offer, '{1 consent}') FROM refusal(undo());
+SELECT undo('{1 consent}') \gexec
 SELECT test.equal(count(*), 40, 'consents after the confirmed undo') FROM per_person WHERE agrees;
 
 -- The person changes her answer in another table after the mistake.
 CALL mistake('job', 'DELETE FROM consents WHERE profile_id = 7');
 UPDATE users SET shares = false WHERE id = 34;
 UPDATE users SET shares = true WHERE id = 34;
-SELECT test.holds(detail ~ 'consent or choice has changed since', detail) FROM refusal(undo(skip => '{check of 1 consents}'));
+SELECT test.holds(detail ~ 'consents: consent', detail) FROM refusal(undo('{1 consent}'));
 
 CALL mistake('job', 'INSERT INTO bans VALUES (1, 2)');
-SELECT test.holds(offer ~ 'check of 2 consents', offer) FROM refusal(undo());
+SELECT test.equal(offer, '{2 consents}') FROM refusal(undo());
