@@ -69,11 +69,6 @@ Example:
 SELECT community_core.signup_picture('{"avatar_url": "https://example.org/a.png"}');
 $$;
 
--- Views call these with the reader's rights. They are granted here, because an update skips
--- existing functions in finalize.sql.
-REVOKE EXECUTE ON FUNCTION signup_field, signup_name_field, signup_name, signup_picture FROM PUBLIC, anon;
-GRANT EXECUTE ON FUNCTION signup_field, signup_name_field, signup_name, signup_picture TO pg_database_owner, authenticated, service_role;
-
 COMMENT ON FUNCTION is_service() IS
 $$Internal. Checks whether the caller has the privileges of `service_role` or of the modules' owner.
 
