@@ -39,7 +39,7 @@ pub static MODULE_ACCESS: OptionDefinition = OptionDefinition {
     name: table_access::OPTION,
     accepts: "on, off or trusted",
     default: None,
-    description: "With `on`, app roles get the module's policies, grants and functions for an adopted table, which cover your own columns too. A table that has such columns at its adoption, or grants on single columns, starts with `off`. If a table with your own columns decides who has access and has rows, the module withholds all access from app roles until you confirm the rows with `on`, or with `trusted`, which keeps the table closed. Its jobs and its functions for workers and sign-ins do not run until then. A table that the module created takes only `on`, which accepts that the columns you add to it are open.",
+    description: "With `on`, app roles get the module's policies, grants and functions for an adopted table, which cover your own columns too. A table that has such columns at its adoption, grants on single columns or row-level security starts with `off`. If a table with your own columns decides who has access and has rows, the module withholds all access from app roles until you confirm the rows with `on`, or with `trusted`, which keeps the table closed. Its jobs and its functions for workers and sign-ins do not run until then. A table that the module created takes only `on`, which accepts that the columns you add to it are open.",
     applies: |table| access(table).is_some(),
     parse: |value| parse(value).map(|access| access.name().to_owned()),
     changed: |_, _| (),
@@ -286,7 +286,7 @@ fn default_access(usage: TableUsage) -> Option<Finding> {
         Access::Withheld if table_access::with_openings(usage.before).contains(&usage.table) => {
             let detail = format!(
                 "the table has {}, so the module gives app roles no access until its option module_access is on{}",
-                table_access::private_columns(usage)
+                table_access::private_data(usage)
                     .map_or("had private columns".to_owned(), |found| found.reason),
                 table_access::admin_warning(usage)
             );

@@ -5,10 +5,10 @@ use super::adoption::confirmation::RowCheck;
 use super::adoption::finding::{InstallEffect, InstallFinding};
 use super::adoption::{obstacles, superseded};
 use super::apply::install::{
-    check_schema_name, expected_definition, prepare, schema_exists, wanted_parts,
+    check_schema_name, expected_definition, prepare, schema_exists, scope_of_installation,
+    wanted_parts,
 };
 use super::compare::describe::{FactKey, SchemaDescription, describe};
-use super::compare::difference::compare;
 use super::compare::kind::ObjectKind;
 use super::definition::{IDENTITY_SCHEMA, Module};
 use super::registry;
@@ -64,7 +64,10 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
 
     let adoption = AdoptionState::of(schema, &expected, &found, RowCheck::Unlocked);
     let mut findings = adoption.findings(module, schema, parts, &expected, &found);
-    let mut differences = compare(&adoption.applicable_definition(expected.clone()), &found);
+    let scope = scope_of_installation(schema, installed, parts, &expected, &found);
+    findings.retain(|finding| scope.reports_on(&finding.key));
+    let mut differences =
+        scope.differences(&adoption.applicable_definition(expected.clone()), &found);
     differences.retain(|one| {
         one.expected.is_some()
             && !findings

@@ -140,8 +140,23 @@ impl NewAdoption<'_> {
         })
     }
 
+    /// Checks whether the module's policies hide rows by a column that it adds to a table without
+    /// columns of the application, such as `is_public`. The application's policies ignore it.
+    fn hides_by_added_column(&self, table: &str) -> bool {
+        let usage = self.usage(table);
+        let mut added = usage.columns();
+        added.retain(|column| !usage.had_column(column));
+        let mut policies = self.expected.of_kind(ObjectKind::Policy);
+        own_columns(usage).is_empty()
+            && policies.any(|(key, text)| {
+                key.relation == table && added.iter().any(|column| mentions(text, column))
+            })
+    }
+
     fn open_policy(&self, key: &FactKey, definition: &str) -> Option<String> {
-        (admits_app_role(definition) && self.has_policies(&key.relation) && self.expected.get(key).is_none()).then(|| {
+        let hides_rows =
+            self.has_policies(&key.relation) || self.hides_by_added_column(&key.relation);
+        (admits_app_role(definition) && hides_rows && self.expected.get(key).is_none()).then(|| {
             format!(
                 "policy {} of table {} stays, and opens rows that the module's policies would hide or protect",
                 key.name, key.relation

@@ -25,11 +25,11 @@ pub const OPTION: &str = "module_access";
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum Access {
-    /// Closed by default: the option is not set, and the table had [`private_columns`] at its
+    /// Closed by default: the option is not set, and the table had [`private_data`] at its
     /// adoption, or when the option was last reset.
     Withheld,
-    /// Open by default: the option is not set, and the table had only the module's columns, or a
-    /// release before 0.6.0 adopted it.
+    /// Open by default: the option is not set, and the table had no [`private_data`], or an
+    /// earlier release adopted and opened it.
     Given,
     On,
     Off,
@@ -64,7 +64,7 @@ impl Access {
     }
 
     pub fn default_for(usage: TableUsage) -> Access {
-        if private_columns(usage).is_none() {
+        if private_data(usage).is_none() {
             Access::Given
         } else {
             Access::Withheld
@@ -112,19 +112,19 @@ SELECT quote_ident(attname) FROM pg_attribute WHERE attrelid = $1 AND NOT attisd
 ORDER BY attnum";
 
 /// Why a table starts closed, as words for messages.
-pub struct PrivateColumns {
+pub struct PrivateData {
     /// Follows "the table has".
     pub reason: String,
-    /// The columns that the module's grants on the whole table would expose.
+    /// The columns or rows that the module's policies and grants would expose.
     exposed: String,
 }
 
-/// Returns `None` unless the table has columns of the application, or grants on single columns,
-/// such as SELECT on `first_name` but not on `phone_e164`.
-pub fn private_columns(usage: TableUsage) -> Option<PrivateColumns> {
+/// Returns `None` unless the table has columns of the application, has grants on single columns,
+/// such as SELECT on `first_name` but not on `phone_e164`, or had row-level security.
+pub fn private_data(usage: TableUsage) -> Option<PrivateData> {
     let own = own_columns(usage).join(", ");
     if !own.is_empty() {
-        return Some(PrivateColumns {
+        return Some(PrivateData {
             reason: format!("columns of your own ({own})"),
             exposed: format!("your columns {own}"),
         });
@@ -132,10 +132,29 @@ pub fn private_columns(usage: TableUsage) -> Option<PrivateColumns> {
 
     let table = catalog::find(usage.schema, usage.table)?;
     let granted = query::values::<String>(GRANTED_COLUMNS, &[table.into()]).join(", ");
-    (!granted.is_empty()).then(|| PrivateColumns {
-        reason: format!("grants on single columns ({granted})"),
-        exposed: "all columns".to_owned(),
+    if !granted.is_empty() {
+        return Some(PrivateData {
+            reason: format!("grants on single columns ({granted})"),
+            exposed: "all columns".to_owned(),
+        });
+    }
+
+    had_own_row_security(usage).then(|| PrivateData {
+        reason: "row-level security of your own".to_owned(),
+        exposed: "the hidden rows".to_owned(),
     })
+}
+
+/// Checks whether the application had enabled row-level security before the adoption. A module's
+/// own table is adopted too if it was restored without `community_state`, but it has the module's
+/// policy for `service_role`.
+fn had_own_row_security(usage: TableUsage) -> bool {
+    let had = |kind, name: &str| {
+        let key = FactKey::of(kind, usage.table, name);
+        usage.before.get(&key).is_some()
+    };
+    let module_policy = format!("{}_all_service_role", usage.table);
+    had(ObjectKind::RowSecurity, "") && !had(ObjectKind::Policy, &module_policy)
 }
 
 /// Checks whether the description has the table outside `<schema>_private`. This looks for its
@@ -265,8 +284,8 @@ pub fn exposure(usage: TableUsage, before: &SchemaDescription) -> Option<String>
         ));
     }
 
-    let row_security = FactKey::of(ObjectKind::RowSecurity, usage.table, "");
-    if before.get(&row_security).is_some() {
+    // Releases before 0.14.0 opened such a table.
+    if had_own_row_security(TableUsage { before, ..usage }) {
         let ways: BTreeSet<_> = openings
             .iter()
             .filter_map(|key| match key.kind {
@@ -318,7 +337,7 @@ pub fn omissions(usage: TableUsage) -> Vec<InstallFinding> {
     if openings.is_empty() {
         return Vec::new();
     }
-    let Some(PrivateColumns { reason, exposed }) = private_columns(usage) else {
+    let Some(PrivateData { reason, exposed }) = private_data(usage) else {
         return Vec::new();
     };
 

@@ -9,6 +9,7 @@
 use super::change::{Goal, ModuleChange, grant_usage};
 use super::comments::Comments;
 use super::run_scripts::ScriptRun;
+use crate::installer::adoption::adopt::AdoptionState;
 use crate::installer::adoption::finding::refuse_obstacles;
 use crate::installer::adoption::{adopt, clashes, obstacles, superseded, table_access};
 use crate::installer::compare::describe::{FactKey, SchemaDescription, Touched, describe};
@@ -19,6 +20,7 @@ use crate::installer::placeholders::SchemaNames;
 use crate::installer::registry::{self, ObjectOrigin, objects, record_objects, run};
 use crate::installer::releases;
 use crate::installer::steps::migration;
+use crate::installer::steps::own_changes::{OwnChanges, VersionChange};
 use crate::installer::steps::scope::ChangeScope;
 use crate::installer::topics::script::Script;
 use crate::installer::topics::{auth_users_copy, defaults};
@@ -52,12 +54,50 @@ pub fn install(module: &'static Module, schema: &str, part: Option<&str>) {
         } else {
             Some(ModuleRun::start(schema, RunKind::Installation))
         };
-        install_parts(module, schema, parts, &ChangeScope::of_installation(schema));
+        install_parts(module, schema, parts, |expected, found| {
+            scope_of_installation(schema, installed, parts, expected, found)
+        });
         state::settings::remember();
         if let Some(module_run) = module_run {
             module_run.end(RunOutcome::Finished);
         }
     });
+}
+
+/// Returns what an installation of `parts` parts may change, if `installed` parts exist already.
+/// Only a call that adds no part is a repair.
+pub fn scope_of_installation(
+    schema: &str,
+    installed: Option<usize>,
+    parts: usize,
+    expected: &SchemaDescription,
+    found: &SchemaDescription,
+) -> ChangeScope {
+    if installed.is_some_and(|installed| installed < parts) {
+        scope_of_other_parts(schema, expected, found)
+    } else {
+        ChangeScope::of_installation(schema)
+    }
+}
+
+/// Adding or removing a part can change objects of the other parts. This limits that as in an
+/// upgrade, so that a grant which the owner has revoked stays revoked.
+pub fn scope_of_other_parts(
+    schema: &str,
+    expected: &SchemaDescription,
+    found: &SchemaDescription,
+) -> ChangeScope {
+    let ours = AdoptionState::recorded(schema).applicable_definition(expected.clone());
+    let version_change = VersionChange {
+        is_other_release: true,
+        is_other_server: !registry::is_of_this_server(schema),
+    };
+    ChangeScope::of_upgrade(OwnChanges::find(
+        schema,
+        &ours,
+        found.clone(),
+        version_change,
+    ))
 }
 
 /// Returns the greater of the installed and the requested number of parts, or the number of all
@@ -118,7 +158,13 @@ fn require_usable_auth() {
 }
 
 /// Installs or repairs the first `parts` parts of the module, and creates `schema` if necessary.
-pub fn install_parts(module: &'static Module, schema: &str, parts: usize, scope: &ChangeScope) {
+/// `scope_of` gets the module's definition and the schema's description.
+pub fn install_parts(
+    module: &'static Module,
+    schema: &str,
+    parts: usize,
+    scope_of: impl FnOnce(&SchemaDescription, &SchemaDescription) -> ChangeScope,
+) {
     let mut was_there = SchemaDescription::default();
     if schema_exists(schema) && registry::installed(schema).is_none_or(|found| found.is_removed) {
         was_there = superseded::drop_all(module.name, schema);
@@ -161,12 +207,13 @@ pub fn install_parts(module: &'static Module, schema: &str, parts: usize, scope:
         return;
     }
 
+    let expected = &expected_definition(module, schema, parts);
     let goal = Goal {
         module,
         schema,
         parts,
-        expected: &expected_definition(module, schema, parts),
-        scope,
+        expected,
+        scope: &scope_of(expected, &found),
     };
     let found = migration::migrate(schema, goal.expected, found);
     let mut change = ModuleChange::plan(goal, found);

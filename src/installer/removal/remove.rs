@@ -10,7 +10,9 @@ use super::{kept_tables, row_security};
 use crate::engines::audit::log::note;
 use crate::installer::adoption::adopt::AdoptionState;
 use crate::installer::adoption::{confirmation, moved_columns, superseded};
-use crate::installer::apply::install::{install_parts, schema_exists, trial_definition};
+use crate::installer::apply::install::{
+    install_parts, schema_exists, scope_of_other_parts, trial_definition,
+};
 use crate::installer::compare::describe::{FactKey, SchemaDescription, describe};
 use crate::installer::compare::difference::replaced_tables;
 use crate::installer::compare::kind::ObjectKind;
@@ -19,7 +21,6 @@ use crate::installer::definition::IDENTITY;
 use crate::installer::placeholders::in_schema;
 use crate::installer::registry::{self, ObjectOrigin, objects, record_objects, run};
 use crate::installer::steps::migration;
-use crate::installer::steps::own_changes::{OwnChanges, VersionChange};
 use crate::installer::steps::scope::ChangeScope;
 use crate::installer::topics::defaults;
 use crate::pg::catalog::side_table;
@@ -136,7 +137,7 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
                 .retain(|(key, _)| *key == FactKey::schema() || confirmation::is_pending(key));
             record_objects(schema, ObjectOrigin::Before, &before);
         } else if !installed.is_removed {
-            install_parts(module, schema, staying, &scope);
+            install_parts(module, schema, staying, |_, _| scope);
         }
         record_objects(schema, ObjectOrigin::Kept, &kept);
     });
@@ -148,20 +149,14 @@ fn qualified(schema: &str, table: &FactKey) -> String {
 }
 
 /// A removed part may have replaced functions of an earlier part, which must get their definitions
-/// in `stays` back. This limits that repair as in an upgrade, so that a grant which the owner has
-/// revoked stays revoked. `found` describes the schema before the removal, without the part.
+/// in `stays` back. `found` describes the schema before the removal, without the part.
 fn scope_of_repair(
     schema: &str,
     stays: &SchemaDescription,
     found: &SchemaDescription,
 ) -> ChangeScope {
     let ours = AdoptionState::recorded(schema).applicable_definition(stays.clone());
-    let version_change = VersionChange {
-        is_other_release: true,
-        is_other_server: !registry::is_of_this_server(schema),
-    };
-    let own_changes = OwnChanges::find(schema, &ours, found.clone(), version_change);
-    let mut scope = ChangeScope::of_upgrade(own_changes);
+    let mut scope = scope_of_other_parts(schema, stays, found);
     scope.postpone_scans(schema, &ours, found);
     scope
 }

@@ -26,14 +26,10 @@ pub fn restore(
             KEPT_ACCESS.contains(&key.name.as_str()) && conditions == Some("true)");
         key.relation == relation && !keeps_all_rows && before.get(key) != Some(definition)
     });
-    let former_grants: Vec<_> = before
-        .of_kind(ObjectKind::Grant)
-        .filter(|(key, _)| key.relation == relation)
-        .map(|(key, _)| key.name.clone())
-        .collect();
-    let arguments = [table.into(), former_grants.into()];
+    let restricts_a_grantee =
+        query::is_true(include_str!("restricted_grants.sql"), &[table.into()]);
 
-    if has_new_policy || query::is_true(include_str!("new_grants.sql"), &arguments) {
+    if has_new_policy || restricts_a_grantee {
         notice!(
             "table {table} keeps its row-level security, because you have changed its policies or grants since the installation"
         );

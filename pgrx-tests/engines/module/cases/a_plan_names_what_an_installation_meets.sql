@@ -32,7 +32,7 @@ SELECT test.holds(EXISTS (SELECT FROM test.plan WHERE concat_ws(' ', effect, rel
 \set said `psql -qXAt -c "SELECT community_core.install_module('founders', 'app')" 2>&1`
 SELECT test.holds(:'said' !~ 'ERROR', :'said');
 SELECT test.holds(strpos(:'said', 'WARNING:  ' || detail) > 0, detail) FROM test.plan WHERE effect IN ('warn', 'overwrite');
-SELECT test.equal(string_agg(kind || ' ' || relation, ', '), 'access social_feed_posts') FROM community_core.plan_module('founders', 'app');
+SELECT test.equal(value, 'off') FROM community_core.options('app.social_feed_posts') WHERE name = 'module_access';
 SELECT community_core.set_option('app.social_feed_posts', 'module_access', 'on');
 SELECT test.equal(count(*), 0) FROM community_core.plan_module('founders', 'app');
 

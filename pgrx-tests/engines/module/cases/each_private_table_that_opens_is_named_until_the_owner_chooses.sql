@@ -11,8 +11,12 @@ SELECT format('SELECT community_core.remove_module(%L)', schema) FROM test.modul
 DELETE FROM community_state.module WHERE schema <> 'auth';
 ALTER TABLE forum.last_visits DISABLE ROW LEVEL SECURITY;
 
-SELECT test.equal(count(*), 1) FROM community_core.plan_module('forum')
-WHERE effect = 'warn' AND detail ~ 'had row security.*community_posts_select_member.*module_access';
+SELECT format('SELECT community_core.install_module(%L)', schema) FROM test.modules \gexec
+SELECT test.equal(string_agg(DISTINCT schema || '.' || relation, ', '), 'forum.last_visits', 'tables that the adoption opened')
+FROM test.modules, test.access(schema::regnamespace) WHERE way ~ 'policy';
+
+-- Releases before 0.14.0 opened such tables, and they stay open.
+UPDATE community_state.module_object SET name = 'given' WHERE (origin, kind, name) = ('before', 'access', 'withheld');
 \set said `psql -qXAt -c "SELECT community_core.install_module('forum')" 2>&1`
 SELECT test.holds(:'said' ~ 'WARNING: +table forum.community_posts had row security', :'said');
 SELECT format('SELECT community_core.install_module(%L)', schema) FROM test.modules WHERE schema <> 'forum' \gexec

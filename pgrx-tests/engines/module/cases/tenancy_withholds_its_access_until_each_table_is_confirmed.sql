@@ -47,6 +47,7 @@ SELECT test.fails($$SELECT community_core.set_option('profiles', 'module_access'
 -- A removal leaves expires_at with its new values, so the second installation must still ask.
 SELECT community_core.remove_module('My app');
 SELECT community_core.install_module('tenancy', 'My app');
+SELECT community_core.set_option('profiles', 'module_access', 'on');
 CREATE VIEW test.warnings AS SELECT object, detail, hint FROM community_core.status() WHERE check_name = 'module_access' AND hint ~ 'trusted';
 SELECT test.equal(count(*), 2, 'unconfirmed tables'), test.holds(bool_or(detail ~ 'expires_at = now'), 'the reason') FROM test.warnings;
 
