@@ -17,7 +17,7 @@ use std::ffi::{CStr, CString};
 static MODULES: GucSetting<Option<CString>> = GucSetting::<Option<CString>>::new(Some(c"all"));
 static CONSENT_GATES: GucSetting<Option<CString>> =
     GucSetting::<Option<CString>>::new(Some(c"benchmarks,directory"));
-/// The valid items of `community_core.consent_gates`. Setting it to `none` enforces no category.
+/// The valid items of `community_core.consent_gates`. With `none`, no category needs a yes.
 const CATEGORIES: [&str; 6] = [
     "benchmarks",
     "directory",
@@ -77,7 +77,7 @@ settings! { REQUESTS "" for "the modules forum and founders"
 }
 
 settings! { FOUNDERS "" for "the module founders"
-    "checkin_days_back" = -1 from -1, "Days by which a member of founders may backdate a check-in; -1 means no limit.";
+    "checkin_days_back" = 1 from -1, "Days by which a member of founders may backdate a check-in; -1 means no limit.";
 }
 
 settings! { LINKUP "linkup_" for "the module linkup"
@@ -129,7 +129,7 @@ pub fn register() {
     );
     GucRegistry::define_string_guc(
         c"community_core.consent_gates",
-        c"Consent categories that the database itself enforces, as a comma-separated list.",
+        c"Consent categories that need an explicit yes, as a comma-separated list. A stored no always applies.",
         c"Superusers only: whoever can change it decides whose data others see.",
         &CONSENT_GATES,
         GucContext::Suset,
@@ -163,7 +163,7 @@ pub fn register() {
     );
     GucRegistry::define_bool_guc(
         c"community_core.allow_anonymous_sign_ins",
-        c"Lets anonymous sign-ins read the directory, benchmarks and member-only files, and count in benchmarks.",
+        c"Treats anonymous sign-ins as members of the modules instead of guests, and lets them read and count in benchmarks.",
         c"Superusers only: one visitor can create any number of anonymous accounts.",
         &ALLOW_ANONYMOUS_SIGN_INS,
         GucContext::Suset,

@@ -36,7 +36,7 @@ $$;
 
 CREATE FUNCTION refuse_other_person(table_id oid, column_name text) RETURNS boolean
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
-    SELECT CASE WHEN @extschema@.request_user() IS NULL
+    SELECT CASE WHEN @extschema@.request_user() IS NULL OR @extschema@.is_anonymous_guest()
                 THEN @extschema@.refuse(table_id, 'nobody is signed in', 'Sign in first.')
                 ELSE @extschema@.refuse(table_id, format('column "%s" must be the id of the person who is signed in', column_name),
                                         'Leave the column out: the database fills it in.') END;

@@ -52,7 +52,7 @@ SELECT community_core.is_anonymous_guest();
 $$;
 
 COMMENT ON FUNCTION consent_gated(text) IS
-$$Internal. Checks whether the database enforces consent of a category, by the setting `community_core.consent_gates`.
+$$Internal. Checks whether a consent category needs an explicit yes, by the setting `community_core.consent_gates`.
 
 Arguments:
 - category: The consent category. If NULL, the result is NULL.

@@ -37,9 +37,10 @@ CREATE INDEX profiles_current_goal_id_idx ON profiles (current_goal_id);
 
 ALTER TABLE profiles ADD COLUMN display_name @type_of:profiles.display_name:text@;
 ALTER TABLE profiles ADD COLUMN avatar_url @type_of:profiles.avatar_url:text@;
-COMMENT ON COLUMN profiles.display_name IS 'The name beside posts; NULL: the one given at sign-up.';
+COMMENT ON COLUMN profiles.display_name IS
+    'The name beside posts. Until it is first set, the name given at sign-up is shown.';
 COMMENT ON COLUMN profiles.avatar_url IS
-    'The address of the picture beside posts; NULL: the one given at sign-up.';
+    'The address of the picture beside posts. Until it is first set, the picture given at sign-up is shown.';
 SELECT community_core.create_value_rules('profiles',
     '{"display_name": "name", "avatar_url": "link"}');
 

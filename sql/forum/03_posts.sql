@@ -49,16 +49,16 @@ CREATE INDEX community_posts_category_idx ON community_posts (category, created_
 
 CREATE POLICY community_posts_select_member ON community_posts
     FOR SELECT TO authenticated
-    USING ((deleted_at IS NULL AND (SELECT auth.uid()) IS NOT NULL)
-           OR author_id = (SELECT auth.uid()) OR (SELECT is_staff()));
+    USING ((deleted_at IS NULL AND (SELECT @private@.caller_id()) IS NOT NULL)
+           OR author_id = (SELECT @private@.caller_id()) OR (SELECT is_staff()));
 CREATE POLICY community_posts_insert_own ON community_posts
     FOR INSERT TO authenticated
-    WITH CHECK (author_id = (SELECT auth.uid())
+    WITH CHECK (author_id = (SELECT @private@.caller_id())
                 OR community_core.refuse_other_person(tableoid, 'author_id'));
 CREATE POLICY community_posts_update_own ON community_posts
     FOR UPDATE TO authenticated
-    USING (author_id = (SELECT auth.uid()) AND deleted_at IS NULL)
-    WITH CHECK (author_id = (SELECT auth.uid()));
+    USING (author_id = (SELECT @private@.caller_id()) AND deleted_at IS NULL)
+    WITH CHECK (author_id = (SELECT @private@.caller_id()));
 SELECT community_core.protect_columns('community_posts',
     maintained => '{likes_count, replies_count, updated_at}',
     immutable => '{author_id}', server => '{created_at, deleted_by_author}',

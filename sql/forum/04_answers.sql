@@ -20,11 +20,11 @@ CREATE INDEX idx_post_likes_user ON community_post_likes (user_id);
 
 CREATE POLICY community_post_likes_select_member ON community_post_likes
     FOR SELECT TO authenticated
-    USING (user_id = (SELECT auth.uid())
+    USING (user_id = (SELECT @private@.caller_id())
            OR community_core.memoized('may_read_post(uuid)', post_id));
 CREATE POLICY community_post_likes_insert_own ON community_post_likes
     FOR INSERT TO authenticated
-    WITH CHECK ((user_id = (SELECT auth.uid())
+    WITH CHECK ((user_id = (SELECT @private@.caller_id())
                  OR community_core.refuse_other_person(tableoid, 'user_id'))
                 AND (EXISTS (SELECT FROM community_posts p
                              WHERE p.id = post_id AND p.deleted_at IS NULL)
@@ -32,12 +32,12 @@ CREATE POLICY community_post_likes_insert_own ON community_post_likes
                          format('there is no post %s that you can read', post_id),
                          'It may have been deleted.')));
 CREATE POLICY community_post_likes_delete_own ON community_post_likes
-    FOR DELETE TO authenticated USING (user_id = (SELECT auth.uid()));
+    FOR DELETE TO authenticated USING (user_id = (SELECT @private@.caller_id()));
 -- No column of a like can change. This policy exists so that an upsert of an existing like
 -- succeeds.
 CREATE POLICY community_post_likes_update_own ON community_post_likes
     FOR UPDATE TO authenticated
-    USING (user_id = (SELECT auth.uid())) WITH CHECK (user_id = (SELECT auth.uid()));
+    USING (user_id = (SELECT @private@.caller_id())) WITH CHECK (user_id = (SELECT @private@.caller_id()));
 SELECT community_core.protect_columns('community_post_likes', immutable => '{post_id, user_id}',
     server => '{created_at}');
 
@@ -74,12 +74,12 @@ CREATE INDEX idx_post_replies_created ON community_post_replies (created_at);
 
 CREATE POLICY community_post_replies_select_member ON community_post_replies
     FOR SELECT TO authenticated
-    USING (author_id = (SELECT auth.uid())
+    USING (author_id = (SELECT @private@.caller_id())
            OR (deleted_at IS NULL AND community_core.memoized('may_read_post(uuid)', post_id))
            OR (SELECT is_staff()));
 CREATE POLICY community_post_replies_insert_own ON community_post_replies
     FOR INSERT TO authenticated
-    WITH CHECK ((author_id = (SELECT auth.uid())
+    WITH CHECK ((author_id = (SELECT @private@.caller_id())
                  OR community_core.refuse_other_person(tableoid, 'author_id'))
                 AND (EXISTS (SELECT FROM community_posts p
                              WHERE p.id = post_id AND p.deleted_at IS NULL)
@@ -88,8 +88,8 @@ CREATE POLICY community_post_replies_insert_own ON community_post_replies
                          'It may have been deleted.')));
 CREATE POLICY community_post_replies_update_own ON community_post_replies
     FOR UPDATE TO authenticated
-    USING (author_id = (SELECT auth.uid()) AND deleted_at IS NULL)
-    WITH CHECK (author_id = (SELECT auth.uid()));
+    USING (author_id = (SELECT @private@.caller_id()) AND deleted_at IS NULL)
+    WITH CHECK (author_id = (SELECT @private@.caller_id()));
 SELECT community_core.protect_columns('community_post_replies', maintained => '{updated_at}',
     immutable => '{post_id, author_id}', server => '{created_at, deleted_by_author}',
     functions => '{"deleted_at": "delete_reply(reply_id)"}');
@@ -123,15 +123,15 @@ DECLARE
     deleted timestamptz;
 BEGIN
     SELECT p.deleted_at INTO deleted FROM @schema@.community_posts p
-    WHERE p.id = delete_post.post_id AND (p.author_id = auth.uid() OR @schema@.is_staff()) FOR NO KEY UPDATE;
+    WHERE p.id = delete_post.post_id AND (p.author_id = @private@.caller_id() OR @schema@.is_staff()) FOR NO KEY UPDATE;
     IF NOT FOUND THEN
         RAISE EXCEPTION 'there is no post % that you may delete', delete_post.post_id
             USING ERRCODE = 'insufficient_privilege', HINT = 'A post is deleted by its author or by staff.';
     END IF;
     -- If staff deletes what the author has deleted, the author cannot restore it any more.
     UPDATE @schema@.community_posts p
-    SET deleted_at = coalesce(deleted, now()), deleted_by_author = p.author_id IS NOT DISTINCT FROM auth.uid()
-    WHERE p.id = delete_post.post_id AND (deleted IS NULL OR (p.deleted_by_author AND p.author_id IS DISTINCT FROM auth.uid()));
+    SET deleted_at = coalesce(deleted, now()), deleted_by_author = p.author_id IS NOT DISTINCT FROM @private@.caller_id()
+    WHERE p.id = delete_post.post_id AND (deleted IS NULL OR (p.deleted_by_author AND p.author_id IS DISTINCT FROM @private@.caller_id()));
     RETURN deleted IS NULL;
 EXCEPTION WHEN integrity_constraint_violation THEN
     @raise_without_row@;
@@ -153,15 +153,15 @@ DECLARE
     deleted timestamptz;
 BEGIN
     SELECT r.deleted_at INTO deleted FROM @schema@.community_post_replies r
-    WHERE r.id = reply_id AND (r.author_id = auth.uid() OR @schema@.is_staff()) FOR NO KEY UPDATE;
+    WHERE r.id = reply_id AND (r.author_id = @private@.caller_id() OR @schema@.is_staff()) FOR NO KEY UPDATE;
     IF NOT FOUND THEN
         RAISE EXCEPTION 'there is no reply % that you may delete', reply_id
             USING ERRCODE = 'insufficient_privilege', HINT = 'A reply is deleted by its author or by staff.';
     END IF;
     -- As in delete_post.
     UPDATE @schema@.community_post_replies r
-    SET deleted_at = coalesce(deleted, now()), deleted_by_author = r.author_id IS NOT DISTINCT FROM auth.uid()
-    WHERE r.id = reply_id AND (deleted IS NULL OR (r.deleted_by_author AND r.author_id IS DISTINCT FROM auth.uid()));
+    SET deleted_at = coalesce(deleted, now()), deleted_by_author = r.author_id IS NOT DISTINCT FROM @private@.caller_id()
+    WHERE r.id = reply_id AND (deleted IS NULL OR (r.deleted_by_author AND r.author_id IS DISTINCT FROM @private@.caller_id()));
     RETURN deleted IS NULL;
 EXCEPTION WHEN integrity_constraint_violation THEN
     @raise_without_row@;
@@ -189,12 +189,12 @@ BEGIN
         WHEN 'post' THEN
             UPDATE @schema@.community_posts p SET deleted_at = NULL, deleted_by_author = false
             WHERE p.id = target_id AND p.deleted_at IS NOT NULL
-              AND (staff OR (p.author_id = auth.uid() AND p.deleted_by_author AND p.deleted_at > now() - interval '1 day'))
+              AND (staff OR (p.author_id = @private@.caller_id() AND p.deleted_by_author AND p.deleted_at > now() - interval '1 day'))
             RETURNING p.id INTO restored;
         WHEN 'reply' THEN
             UPDATE @schema@.community_post_replies r SET deleted_at = NULL, deleted_by_author = false
             WHERE r.id = target_id AND r.deleted_at IS NOT NULL
-              AND (staff OR (r.author_id = auth.uid() AND r.deleted_by_author AND r.deleted_at > now() - interval '1 day'))
+              AND (staff OR (r.author_id = @private@.caller_id() AND r.deleted_by_author AND r.deleted_at > now() - interval '1 day'))
             RETURNING r.id INTO restored;
         WHEN 'resource' THEN
             UPDATE @schema@.community_resources r SET deleted_at = NULL
@@ -244,7 +244,7 @@ COMMENT ON TABLE removed_content IS
     'Posts and replies that were deleted within the last day, so that clients can remove them from open pages. Read by members, written by triggers.';
 CREATE INDEX removed_content_removed_at_idx ON removed_content (removed_at);
 CREATE POLICY removed_content_select_member ON removed_content
-    FOR SELECT TO authenticated USING ((SELECT auth.uid()) IS NOT NULL);
+    FOR SELECT TO authenticated USING ((SELECT @private@.caller_id()) IS NOT NULL);
 
 CREATE OR REPLACE FUNCTION announce_removal() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

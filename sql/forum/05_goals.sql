@@ -38,11 +38,11 @@ CREATE INDEX idx_user_goal_history_status ON user_goal_history (status);
 CREATE INDEX idx_user_goal_history_user_status ON user_goal_history (user_id, status);
 
 CREATE POLICY user_goal_history_select_own ON user_goal_history
-    FOR SELECT TO authenticated USING (user_id = (SELECT auth.uid()));
+    FOR SELECT TO authenticated USING (user_id = (SELECT @private@.caller_id()));
 CREATE POLICY user_goal_history_update_own ON user_goal_history
     FOR UPDATE TO authenticated
-    USING (user_id = (SELECT auth.uid()) AND status <> 'completed')
-    WITH CHECK (user_id = (SELECT auth.uid()));
+    USING (user_id = (SELECT @private@.caller_id()) AND status <> 'completed')
+    WITH CHECK (user_id = (SELECT @private@.caller_id()));
 SELECT community_core.protect_columns('user_goal_history', maintained => '{updated_at}',
     server => '{user_id, goal_id, started_at, completed_at, paused_at, created_at}',
     functions => '{"status": "pause_goal, resume_goal or complete_goal"}');

@@ -28,9 +28,9 @@ COMMENT ON COLUMN goal_metrics.learn_rate IS
 COMMENT ON COLUMN goal_metrics.execution_rate IS
     'Per cent of the actions that are not lessons, rounded. NULL without actions.';
 COMMENT ON COLUMN goal_metrics.execution_pace IS
-    'Compares days_to_complete with the median of everybody who completed the goal: fast at up to 0.75 times the median, slow at 1.25 times or more, and otherwise steady. Updated when another person completes the goal.';
+    'Compares days_to_complete with the median of the members'' fastest attempts at the goal: fast at up to 0.75 times the median, slow at 1.25 times or more, and otherwise steady. Updated when another person completes the goal.';
 COMMENT ON COLUMN goal_metrics.ranking IS
-    'The rank by days_to_complete among everybody who completed the goal, where 1 is the fastest. Ties share a rank, as in 1, 1, 3. Updated when another person completes the goal.';
+    'The rank by days_to_complete among the members who completed the goal, where 1 is the fastest. Each other member counts once, with the fastest attempt. Ties share a rank, as in 1, 1, 3. Updated when another person completes the goal.';
 COMMENT ON COLUMN goal_metrics.days_to_complete IS
     'The days from started_at to completed_at, including pauses, rounded up. It is at least 1.';
 CREATE INDEX idx_goal_metrics_ranking ON goal_metrics (ranking);
@@ -68,6 +68,17 @@ $$;
 COMMENT ON FUNCTION measure_goal(user_goal_history) IS
     'Writes the figures of a completed entry that depend on nobody else: learn_rate, execution_rate, days_to_complete. For triggers.';
 
+-- The locks have a table of their own, because an UPDATE of track_goals would fire the application's
+-- triggers.
+CREATE TABLE @private@.goal_locks (
+    goal_id uuid NOT NULL,
+    CONSTRAINT goal_locks_pkey PRIMARY KEY (goal_id),
+    CONSTRAINT goal_locks_goal_id_fkey
+        FOREIGN KEY (goal_id) REFERENCES track_goals (id) ON UPDATE CASCADE ON DELETE CASCADE
+);
+COMMENT ON TABLE @private@.goal_locks IS
+    'One row for each goal that has been ranked. A transaction writes it before it changes the goal''s metrics.';
+
 -- Transactions that write metrics of a goal call this first. If two people complete a goal at the
 -- same time, the second transaction waits and then ranks both. The UPDATE changes nothing, but
 -- makes a waiting REPEATABLE READ transaction fail with 40001. With a row lock alone, it would rank
@@ -75,40 +86,40 @@ COMMENT ON FUNCTION measure_goal(user_goal_history) IS
 CREATE OR REPLACE FUNCTION lock_goals(goals uuid[]) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+    INSERT INTO @private@.goal_locks AS l (goal_id)
+    SELECT g.id FROM @schema@.track_goals g WHERE g.id = ANY (goals) ORDER BY g.id
     -- Rows that this transaction has written are locked already.
-    PERFORM FROM @schema@.track_goals g
-    WHERE g.id = ANY (goals) AND g.xmin <> pg_catalog.pg_current_xact_id()::xid
-    ORDER BY g.id FOR NO KEY UPDATE;
-    UPDATE @schema@.track_goals g SET id = g.id
-    WHERE g.id = ANY (goals) AND g.xmin <> pg_catalog.pg_current_xact_id()::xid;
+    ON CONFLICT (goal_id) DO UPDATE SET goal_id = l.goal_id WHERE l.xmin <> pg_current_xact_id()::xid;
 END;
 $$;
 COMMENT ON FUNCTION lock_goals(uuid[]) IS
     'Lets transactions that change the metrics of a goal happen one after the other. For triggers.';
 
--- Rank and pace depend only on days_to_complete, so they are computed once for each distinct number
--- of days instead of once for each person.
+-- Each member counts once, with the fastest attempt. A slower attempt is ranked against the other
+-- members only.
 CREATE OR REPLACE FUNCTION rank_goal(goal_id uuid) RETURNS void
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
     WITH completed AS MATERIALIZED (
-        SELECT d.days_to_complete AS days
+        SELECT h.id, d.days_to_complete AS days, row_number() OVER own = 1 AS is_fastest,
+               first_value(d.days_to_complete) OVER own AS fastest_days
         FROM @schema@.user_goal_history h JOIN @schema@.goal_metrics d ON d.user_goal_history_id = h.id
         WHERE h.goal_id = rank_goal.goal_id AND h.status = 'completed'
+        WINDOW own AS (PARTITION BY h.user_id ORDER BY d.days_to_complete)
     ), median AS MATERIALIZED (
-        SELECT pg_catalog.percentile_cont(0.5) WITHIN GROUP (ORDER BY c.days) AS days FROM completed c
+        SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY c.days) AS days FROM completed c WHERE c.is_fastest
     ), place AS MATERIALIZED (
-        SELECT c.days,
-               1 + pg_catalog.sum(pg_catalog.count(*)) OVER (ORDER BY c.days) - pg_catalog.count(*) AS ranking,
+        SELECT c.id,
+               1 + count(*) FILTER (WHERE c.is_fastest) OVER (ORDER BY c.days)
+                 - count(*) FILTER (WHERE c.is_fastest) OVER (PARTITION BY c.days)
+                 - (c.fastest_days < c.days)::integer AS ranking,
                CASE WHEN c.days <= 0.75 * median.days THEN 'fast'
                     WHEN c.days >= 1.25 * median.days THEN 'slow'
                     ELSE 'steady' END AS pace
-        FROM completed c CROSS JOIN median GROUP BY c.days, median.days
+        FROM completed c CROSS JOIN median WHERE c.days IS NOT NULL
     )
     UPDATE @schema@.goal_metrics m SET ranking = p.ranking, execution_pace = p.pace
-    FROM @schema@.user_goal_history h, place p
-    WHERE h.goal_id = rank_goal.goal_id AND h.status = 'completed' AND m.user_goal_history_id = h.id
-      AND p.days = m.days_to_complete
-      AND (m.ranking, m.execution_pace) IS DISTINCT FROM (p.ranking, p.pace);
+    FROM place p
+    WHERE m.user_goal_history_id = p.id AND (m.ranking, m.execution_pace) IS DISTINCT FROM (p.ranking, p.pace);
 $$;
 COMMENT ON FUNCTION rank_goal(uuid) IS
     'Makes ranking and execution_pace right for all who completed the goal. For triggers, which have locked it.';

@@ -82,9 +82,8 @@ COMMENT ON TABLE resource_files IS
 SELECT community_core.create_value_rules('resource_files', '{"file_url": "link"}');
 CREATE POLICY resource_files_select_member ON resource_files
     FOR SELECT TO anon, authenticated
-    USING ((SELECT auth.uid()) IS NOT NULL
-           AND (SELECT r.access <> 'member-only' OR NOT (SELECT community_core.is_anonymous_guest())
-                FROM community_resources r WHERE r.id = resource_id));
+    USING ((SELECT @private@.caller_id()) IS NOT NULL
+           AND (SELECT true FROM community_resources r WHERE r.id = resource_id));
 
 CREATE OR REPLACE FUNCTION move_file_url() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

@@ -36,7 +36,7 @@ CREATE INDEX resource_downloads_ip_address_idx ON resource_downloads (ip_address
     WHERE user_id IS NULL;
 
 CREATE POLICY resource_downloads_select_own ON resource_downloads
-    FOR SELECT TO authenticated USING (user_id = (SELECT auth.uid()));
+    FOR SELECT TO authenticated USING (user_id = (SELECT @private@.caller_id()));
 
 SELECT community_core.create_rollup('community_resources', 'download_count', 'count(*)', 'resource_downloads',
     child_key => '{resource_id}', parent_key => '{id}');
@@ -72,16 +72,18 @@ $$;
 COMMENT ON FUNCTION request_headers() IS
     'The headers of the request (setting request.headers); an empty object where there are none or they are malformed. Stable.';
 
+-- The address of the connection is no substitute for the header. It is that of the API server, so
+-- all guests would share one limit.
 CREATE OR REPLACE FUNCTION request_address() RETURNS inet
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN coalesce(@private@.forwarded_address('x-forwarded-for')::inet, pg_catalog.inet_client_addr());
+    RETURN @private@.forwarded_address('x-forwarded-for')::inet;
 EXCEPTION WHEN invalid_text_representation THEN
-    RETURN pg_catalog.inet_client_addr();
+    RETURN NULL;
 END;
 $$;
 COMMENT ON FUNCTION request_address() IS
-    'Returns the network address of the request: the entry in x-forwarded-for that the outermost of community_core.trusted_proxies wrote, else the address of the connection; NULL over a local socket. Stable.';
+    'Returns the network address of the request: the entry in x-forwarded-for that the outermost of community_core.trusted_proxies wrote, or NULL. Stable.';
 
 -- Advisory locks serialize the downloads of guests with the same e-mail or IP address, so that each
 -- counts the earlier ones. The keys for e-mail addresses are odd and are locked first, and those
@@ -125,8 +127,8 @@ CREATE OR REPLACE FUNCTION @private@.record_download(resource_id uuid, email tex
     reads_resource boolean, reads_file boolean) RETURNS text
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    member   CONSTANT uuid := auth.uid();
-    guest    CONSTANT text := CASE WHEN auth.uid() IS NULL THEN pg_catalog.lower(coalesce(community_core.clean_value('email', email), email)) END;
+    member   CONSTANT uuid := @private@.caller_id();
+    guest    CONSTANT text := CASE WHEN member IS NULL THEN pg_catalog.lower(coalesce(community_core.clean_value('email', email), email)) END;
     address  CONSTANT inet := @schema@.request_address();
     resource @schema@.community_resources;
     file     text;
@@ -137,7 +139,7 @@ BEGIN
     IF NOT FOUND OR NOT reads_resource THEN
         RAISE EXCEPTION 'there is no resource %', coalesce(record_download.resource_id::text, 'NULL')
             USING ERRCODE = 'foreign_key_violation', HINT = 'Choose one of resource_catalog.';
-    ELSIF resource.access = 'member-only' AND (NOT @schema@.is_member() OR community_core.is_anonymous_guest()) THEN
+    ELSIF resource.access = 'member-only' AND member IS NULL THEN
         RAISE EXCEPTION 'resource "%" is for members', resource.title
             USING ERRCODE = 'insufficient_privilege', HINT = 'Sign in to download it.';
     END IF;
@@ -204,7 +206,7 @@ Errors:
 - 22023: A guest passed no valid e-mail address.
 - 23503: The resource does not exist, is not published, or is hidden by a policy.
 - 23514: The resource has no file.
-- 42501: The resource is for members only, or a policy hides its file from the member.
+- 42501: The resource is for members only and no member is signed in, even if the service calls. Or a policy hides its file from the member.
 - P0001: A guest has reached the limit of downloads, or calls under REPEATABLE READ.
 Example:
 -- As a guest:

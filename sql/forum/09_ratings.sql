@@ -26,12 +26,12 @@ CREATE INDEX idx_resource_ratings_user ON resource_ratings (user_id);
 
 CREATE POLICY resource_ratings_select_member ON resource_ratings
     FOR SELECT TO authenticated
-    USING (user_id = (SELECT auth.uid())
-           OR ((SELECT auth.uid()) IS NOT NULL
+    USING (user_id = (SELECT @private@.caller_id())
+           OR ((SELECT @private@.caller_id()) IS NOT NULL
                AND (SELECT true FROM community_resources r WHERE r.id = resource_id)));
 CREATE POLICY resource_ratings_insert_own ON resource_ratings
     FOR INSERT TO authenticated
-    WITH CHECK ((user_id = (SELECT auth.uid())
+    WITH CHECK ((user_id = (SELECT @private@.caller_id())
                  OR community_core.refuse_other_person(tableoid, 'user_id'))
                 AND (EXISTS (SELECT FROM community_resources r WHERE r.id = resource_id)
                      OR community_core.refuse(tableoid,
@@ -39,11 +39,11 @@ CREATE POLICY resource_ratings_insert_own ON resource_ratings
                          'Choose one of resource_catalog.')));
 CREATE POLICY resource_ratings_update_own ON resource_ratings
     FOR UPDATE TO authenticated
-    USING (user_id = (SELECT auth.uid()))
-    WITH CHECK (user_id = (SELECT auth.uid())
+    USING (user_id = (SELECT @private@.caller_id()))
+    WITH CHECK (user_id = (SELECT @private@.caller_id())
                 AND EXISTS (SELECT FROM community_resources r WHERE r.id = resource_id));
 CREATE POLICY resource_ratings_delete_own ON resource_ratings
-    FOR DELETE TO authenticated USING (user_id = (SELECT auth.uid()) OR (SELECT is_staff()));
+    FOR DELETE TO authenticated USING (user_id = (SELECT @private@.caller_id()) OR (SELECT is_staff()));
 SELECT community_core.protect_columns('resource_ratings', maintained => '{updated_at}',
     immutable => '{resource_id, user_id}', server => '{created_at}');
 CREATE OR REPLACE FUNCTION author(resource_ratings) RETURNS SETOF member_names

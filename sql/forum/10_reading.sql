@@ -11,36 +11,51 @@ COMMENT ON TABLE last_visits IS
     'The last visit of each member to the forum. Only the member reads and writes it.';
 SELECT community_core.create_value_rules('last_visits', '{"visited_at": "finite"}');
 CREATE POLICY last_visits_select_own ON last_visits
-    FOR SELECT TO authenticated USING (user_id = (SELECT auth.uid()));
+    FOR SELECT TO authenticated USING (user_id = (SELECT @private@.caller_id()));
 CREATE POLICY last_visits_insert_own ON last_visits
     FOR INSERT TO authenticated
-    WITH CHECK (user_id = (SELECT auth.uid())
+    WITH CHECK (user_id = (SELECT @private@.caller_id())
                 OR community_core.refuse_other_person(tableoid, 'user_id'));
 CREATE POLICY last_visits_update_own ON last_visits
     FOR UPDATE TO authenticated
-    USING (user_id = (SELECT auth.uid())) WITH CHECK (user_id = (SELECT auth.uid()));
+    USING (user_id = (SELECT @private@.caller_id())) WITH CHECK (user_id = (SELECT @private@.caller_id()));
 SELECT community_core.protect_columns('last_visits');
 
--- Reads only the newest 1,000 posts and the newest 1,000 replies, since a page has at most 100
--- posts.
+-- A page has at most 100 posts. So this reads the newest 100 posts, and the newest replies until they
+-- belong to 100 threads. The planner optimizes a cursor for its first rows, and so uses the index.
 CREATE OR REPLACE FUNCTION unread_posts(page_size integer DEFAULT 50) RETURNS SETOF community_posts
 LANGUAGE plpgsql STABLE
 SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan SET jit = off AS $$
+DECLARE
+    member     CONSTANT uuid := auth.uid();
+    most       CONSTANT integer := LEAST(page_size, 100);
+    last_visit CONSTANT timestamptz :=
+        coalesce((SELECT v.visited_at FROM @schema@.last_visits v WHERE v.user_id = member), '-infinity');
+    replies CURSOR FOR
+        SELECT r.post_id, r.created_at FROM @schema@.community_post_replies r
+        WHERE r.created_at > last_visit AND r.author_id <> member AND r.deleted_at IS NULL
+        ORDER BY r.created_at DESC, r.post_id;
+    threads    uuid[] := '{}';
+    replied_at timestamptz[] := '{}';
 BEGIN
+    FOR reply IN replies LOOP
+        EXIT WHEN cardinality(threads) >= most;
+        CONTINUE WHEN reply.post_id = ANY (threads);
+        CONTINUE WHEN NOT EXISTS (SELECT FROM @schema@.community_posts p WHERE p.id = reply.post_id AND p.deleted_at IS NULL);
+        threads := threads || reply.post_id;
+        replied_at := replied_at || reply.created_at::timestamptz;
+    END LOOP;
+
     RETURN QUERY
-    WITH visit AS (
-        SELECT coalesce((SELECT v.visited_at FROM @schema@.last_visits v WHERE v.user_id = auth.uid()), '-infinity') AS at
-    ), news AS (
+    WITH news AS (
         (SELECT p.id AS post_id, p.created_at FROM @schema@.community_posts p
-         WHERE p.created_at > (SELECT at FROM visit) AND p.author_id <> auth.uid() AND p.deleted_at IS NULL
-         ORDER BY p.created_at DESC LIMIT 1000)
+         WHERE p.created_at > last_visit AND p.author_id <> member AND p.deleted_at IS NULL
+         ORDER BY p.created_at DESC, p.id LIMIT 100)
         UNION ALL
-        (SELECT r.post_id, r.created_at FROM @schema@.community_post_replies r
-         WHERE r.created_at > (SELECT at FROM visit) AND r.author_id <> auth.uid() AND r.deleted_at IS NULL
-         ORDER BY r.created_at DESC LIMIT 1000))
+        SELECT * FROM unnest(threads, replied_at))
     SELECT p.* FROM (SELECT n.post_id, max(n.created_at) AS at FROM news n GROUP BY n.post_id ORDER BY 2 DESC, 1) AS newest,
-    LATERAL (SELECT * FROM @schema@.community_posts c WHERE c.id = newest.post_id AND c.deleted_at IS NULL LIMIT 1) AS p
-    ORDER BY newest.at DESC, newest.post_id LIMIT LEAST(page_size, 100);
+    LATERAL (SELECT * FROM @schema@.community_posts c WHERE c.id = newest.post_id LIMIT 1) AS p
+    ORDER BY newest.at DESC, newest.post_id LIMIT most;
 END;
 $$;
 COMMENT ON FUNCTION unread_posts(integer) IS

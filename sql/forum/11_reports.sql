@@ -61,7 +61,7 @@ CREATE INDEX report_evidence_created_at_idx ON report_evidence (created_at);
 CREATE POLICY report_evidence_select_staff ON report_evidence
     FOR SELECT TO authenticated
     USING ((SELECT is_staff())
-           AND (SELECT r.reported_id IS DISTINCT FROM (SELECT auth.uid()) FROM reports r
+           AND (SELECT r.reported_id IS DISTINCT FROM (SELECT @private@.caller_id()) FROM reports r
                 WHERE r.id = report_id));
 
 -- Runs with the caller's privileges, so that people can report only what they can read. Hidden and
@@ -131,11 +131,11 @@ CREATE OR REPLACE TRIGGER reports_forget_reporter
 
 CREATE POLICY reports_select_reporter_and_staff ON reports
     FOR SELECT TO authenticated
-    USING (reporter_id = (SELECT auth.uid())
-           OR (reported_id IS DISTINCT FROM (SELECT auth.uid()) AND (SELECT is_staff())));
+    USING (reporter_id = (SELECT @private@.caller_id())
+           OR (reported_id IS DISTINCT FROM (SELECT @private@.caller_id()) AND (SELECT is_staff())));
 CREATE POLICY reports_insert_own ON reports
     FOR INSERT TO authenticated
-    WITH CHECK (reporter_id = (SELECT auth.uid())
+    WITH CHECK (reporter_id = (SELECT @private@.caller_id())
                 OR community_core.refuse_other_person(tableoid, 'reporter_id'));
 SELECT community_core.protect_columns('reports',
     immutable => '{target_type, target_id, reporter_id, reason}',

@@ -42,6 +42,26 @@ CREATE OR REPLACE TRIGGER communities_refuse_circle
     FOR EACH ROW WHEN (NEW.parent_community_id IS NOT NULL)
     EXECUTE FUNCTION refuse_community_circle();
 
+-- A CHECK would also refuse every UPDATE of a row that already has another tier. This is an AFTER
+-- trigger, so that an upsert may send such a tier back.
+CREATE OR REPLACE FUNCTION @private@.refuse_unknown_tier() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF NEW.tier_required IS DISTINCT FROM OLD.tier_required THEN
+        RAISE EXCEPTION 'tier_required must be 0, 1 or 2, but is %', NEW.tier_required
+            USING ERRCODE = 'check_violation', HINT = 'Use 0 for Free, 1 for Pro or 2 for Studio.',
+                  SCHEMA = TG_TABLE_SCHEMA, TABLE = TG_TABLE_NAME, COLUMN = 'tier_required';
+    END IF;
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION @private@.refuse_unknown_tier() IS
+    'Internal. Trigger: refuses (23514) a new tier_required other than 0, 1 or 2.';
+CREATE OR REPLACE TRIGGER communities_refuse_unknown_tier
+    AFTER INSERT OR UPDATE ON communities
+    FOR EACH ROW WHEN (NEW.tier_required NOT IN (0, 1, 2))
+    EXECUTE FUNCTION @private@.refuse_unknown_tier();
+
 CREATE TABLE subcommunity_sponsors (
     id               uuid        NOT NULL DEFAULT gen_random_uuid(),
     community_id     uuid        NOT NULL,
@@ -75,4 +95,4 @@ SELECT community_core.create_value_rules('subcommunity_sponsors',
 CREATE INDEX subcommunity_sponsors_sponsor_user_id_idx ON subcommunity_sponsors (sponsor_user_id);
 
 CREATE POLICY subcommunity_sponsors_select_authenticated ON subcommunity_sponsors
-    FOR SELECT TO authenticated USING ((SELECT auth.uid()) IS NOT NULL);
+    FOR SELECT TO authenticated USING ((SELECT @private@.caller_id()) IS NOT NULL);

@@ -17,23 +17,23 @@ CREATE TABLE consent_preferences (
         category IN ('benchmarks', 'social_feed', 'directory', 'messaging', 'investor_intros'))
 );
 COMMENT ON TABLE consent_preferences IS
-    'Consents of each person. Without a row there is no consent. Only the person sees them.';
+    'Consents of each person. A row that is not enabled, or was deleted, is a no. Only the person sees them.';
 COMMENT ON COLUMN consent_preferences.text_version IS
     'The version of the text that the person agreed to, such as a date or a hash. It cannot be erased from consent_audit_log, so it must not identify the person.';
 SELECT community_core.create_value_rules('consent_preferences', '{"text_version": "text 200"}');
 CREATE INDEX consent_preferences_category_idx ON consent_preferences (category) WHERE enabled;
 
 CREATE POLICY consent_preferences_select_own ON consent_preferences
-    FOR SELECT TO authenticated USING (user_id = (SELECT auth.uid()));
+    FOR SELECT TO authenticated USING (user_id = (SELECT @private@.caller_id()));
 CREATE POLICY consent_preferences_insert_own ON consent_preferences
     FOR INSERT TO authenticated
-    WITH CHECK (user_id = (SELECT auth.uid())
+    WITH CHECK (user_id = (SELECT @private@.caller_id())
                 OR community_core.refuse_other_person(tableoid, 'user_id'));
 CREATE POLICY consent_preferences_update_own ON consent_preferences
     FOR UPDATE TO authenticated
-    USING (user_id = (SELECT auth.uid())) WITH CHECK (user_id = (SELECT auth.uid()));
+    USING (user_id = (SELECT @private@.caller_id())) WITH CHECK (user_id = (SELECT @private@.caller_id()));
 CREATE POLICY consent_preferences_delete_own ON consent_preferences
-    FOR DELETE TO authenticated USING (user_id = (SELECT auth.uid()));
+    FOR DELETE TO authenticated USING (user_id = (SELECT @private@.caller_id()));
 SELECT community_core.protect_columns('consent_preferences', maintained => '{updated_at}');
 
 CREATE TABLE consent_audit_log (
@@ -60,7 +60,7 @@ CREATE INDEX consent_audit_log_user_id_changed_at_idx
     ON consent_audit_log (user_id, changed_at DESC);
 
 CREATE POLICY consent_audit_log_select_own ON consent_audit_log
-    FOR SELECT TO authenticated USING (user_id = (SELECT auth.uid()));
+    FOR SELECT TO authenticated USING (user_id = (SELECT @private@.caller_id()));
 
 -- An adopted table's foreign key would delete entries, and NOT NULL would stop an erasure.
 ALTER TABLE consent_audit_log DROP CONSTRAINT IF EXISTS consent_audit_log_user_id_fkey,
@@ -70,22 +70,67 @@ SELECT community_core.protect_columns('consent_audit_log', maintained => '{chang
 SELECT community_core.create_audit_log(
     'consent_audit_log', erasable => '{user_id,ip_address,user_agent}');
 
--- A category that the setting community_core.consent_gates does not name needs no consent. App
--- roles cannot call this function, because it reveals other people's consent.
+CREATE TABLE @private@.deleted_consents (
+    user_id  uuid NOT NULL,
+    category text NOT NULL,
+    CONSTRAINT deleted_consents_pkey PRIMARY KEY (user_id, category),
+    CONSTRAINT deleted_consents_user_id_fkey
+        FOREIGN KEY (user_id) REFERENCES auth.users (id) ON DELETE CASCADE
+);
+COMMENT ON TABLE @private@.deleted_consents IS
+    'The categories in which a person''s consent was ever deleted. Each counts as a no while consent_preferences has no row for it.';
+
+CREATE OR REPLACE FUNCTION @private@.record_deleted_consent() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF TG_OP = 'TRUNCATE' THEN
+        INSERT INTO @private@.deleted_consents (user_id, category)
+        SELECT u.id, c.category FROM @schema@.consent_preferences c JOIN auth.users u ON u.id = c.user_id
+        ON CONFLICT DO NOTHING;
+    ELSIF (OLD.user_id, OLD.category) IS DISTINCT FROM (NEW.user_id, NEW.category) THEN
+        -- If the consent is being deleted with its account, auth.users no longer has the row.
+        INSERT INTO @private@.deleted_consents (user_id, category)
+        SELECT u.id, OLD.category FROM auth.users u WHERE u.id = OLD.user_id ON CONFLICT DO NOTHING;
+    END IF;
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION @private@.record_deleted_consent() IS
+    'Internal. Trigger: adds a consent that is deleted, or moved to another person or category, to deleted_consents.';
+CREATE OR REPLACE TRIGGER consent_preferences_record_deletion
+    AFTER UPDATE OR DELETE ON consent_preferences
+    FOR EACH ROW EXECUTE FUNCTION @private@.record_deleted_consent();
+CREATE OR REPLACE TRIGGER consent_preferences_record_truncate
+    BEFORE TRUNCATE ON consent_preferences
+    FOR EACH STATEMENT EXECUTE FUNCTION @private@.record_deleted_consent();
+
+-- Policies and views call this as their reader. App roles cannot name it, and so cannot ask for
+-- another person's consent.
+CREATE OR REPLACE FUNCTION @private@.consents(member_id uuid, category text) RETURNS boolean
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN coalesce(
+        (SELECT c.enabled IS TRUE FROM @schema@.consent_preferences c
+         WHERE c.user_id = member_id AND c.category = consents.category),
+        (SELECT false FROM @private@.deleted_consents d WHERE d.user_id = member_id AND d.category = consents.category),
+        consents.category <> 'benchmarks' AND NOT community_core.consent_gated(consents.category));
+END;
+$$;
+COMMENT ON FUNCTION @private@.consents(uuid, text) IS
+    'Internal. Returns the member''s answer for a category. Without an answer, the setting community_core.consent_gates decides, but a benchmark always needs a yes. Stable.';
+GRANT EXECUTE ON FUNCTION @private@.consents(uuid, text) TO authenticated, service_role;
+
 CREATE OR REPLACE FUNCTION has_consent(member_id uuid, category text) RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    IF NOT community_core.consent_gated(category) THEN
-        RETURN true;
-    END IF;
-    RETURN EXISTS (SELECT FROM @schema@.consent_preferences c
-                   WHERE c.user_id = member_id AND c.category = has_consent.category AND c.enabled);
+    RETURN @private@.consents(member_id, category);
 END;
 $$;
 COMMENT ON FUNCTION has_consent(uuid, text) IS
 $$Checks whether a member consents to a category.
 
-It also returns true for a category that the setting `consent_gates` does not enforce.
+A consent that is disabled or was deleted is a no. For a member who has never answered, the result is true unless the category is
+`benchmarks` or is listed in the setting `consent_gates`.
 Arguments:
 - member_id: The member, by the id of the account.
 - category: The category of consent, such as `messaging`.
@@ -98,7 +143,8 @@ GRANT EXECUTE ON FUNCTION has_consent(uuid, text) TO service_role;
 CREATE OR REPLACE FUNCTION may_act_as(person uuid DEFAULT auth.uid()) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN coalesce(may_act_as.person = auth.uid(), false) OR community_core.is_service();
+    RETURN coalesce(may_act_as.person = auth.uid() AND NOT community_core.is_anonymous_guest(), false)
+        OR community_core.is_service();
 END;
 $$;
 COMMENT ON FUNCTION may_act_as(uuid) IS

@@ -28,8 +28,9 @@ CREATE OR REPLACE FUNCTION @private@.matching_members(query text) RETURNS uuid[]
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT ARRAY(
         SELECT d.user_id FROM @schema@.directory_entries d
-        WHERE (SELECT @schema@.may_act_as() AND NOT community_core.is_anonymous_guest())
-          AND (d.is_listed OR NOT (SELECT community_core.consent_gated('directory')))
+        WHERE (SELECT @schema@.may_act_as())
+          AND (d.is_listed OR (NOT (SELECT community_core.consent_gated('directory'))
+                               AND @private@.consents(d.user_id, 'directory')))
           AND @schema@.member_words(d.display_name, d.bio, d.achievements)
               @@ (SELECT community_core.search_query('simple', matching_members.query, has_names => true))
         ORDER BY d.display_name, d.user_id LIMIT 5000);

@@ -44,6 +44,8 @@ CREATE TABLE cohort_members (
 );
 COMMENT ON TABLE cohort_members IS
     'Present and past members of cohorts. Facilitators count towards max_members.';
+COMMENT ON COLUMN cohort_members.left_at IS
+    'The time from which the member no longer reads the cohort. Setting a past time clears is_active, and setting is_active again clears it.';
 COMMENT ON COLUMN cohort_members.is_active IS 'True while the member is in the cohort.';
 CREATE INDEX cohort_members_user_id_cohort_id_idx ON cohort_members (user_id, cohort_id)
     WHERE is_active;
@@ -55,11 +57,11 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp A
 BEGIN
     RETURN QUERY
     SELECT m.cohort_id FROM @schema@.cohort_members m
-    WHERE m.user_id = (SELECT auth.uid()) AND m.is_active;
+    WHERE m.user_id = (SELECT @private@.caller_id()) AND m.is_active AND coalesce(m.left_at > now(), true);
 END;
 $$;
 COMMENT ON FUNCTION my_cohorts() IS
-$$Returns the ids of the cohorts in which the caller is an active member.
+$$Returns the ids of the cohorts in which the caller is an active member and has not left.
 Errors: None.
 Example:
 -- As Ada:
@@ -70,9 +72,9 @@ CREATE POLICY cohorts_select_member ON cohorts
     FOR SELECT TO authenticated USING (id = ANY (ARRAY(SELECT my_cohorts())));
 CREATE POLICY cohort_members_select_member ON cohort_members
     FOR SELECT TO authenticated
-    USING (user_id = (SELECT auth.uid()) OR cohort_id = ANY (ARRAY(SELECT my_cohorts())));
+    USING (user_id = (SELECT @private@.caller_id()) OR cohort_id = ANY (ARRAY(SELECT my_cohorts())));
 CREATE POLICY cohort_members_delete_own ON cohort_members
-    FOR DELETE TO authenticated USING (user_id = (SELECT auth.uid()));
+    FOR DELETE TO authenticated USING (user_id = (SELECT @private@.caller_id()));
 
 CREATE OR REPLACE FUNCTION member(cohort_members) RETURNS SETOF member_names
 LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -93,6 +95,24 @@ Example:
 -- As Ada:
 SELECT m.role, n.display_name FROM cohort_members m, member(m) n;$$;
 GRANT EXECUTE ON FUNCTION member(cohort_members) TO authenticated, service_role;
+
+CREATE OR REPLACE FUNCTION @private@.follow_departure() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF NEW.left_at IS DISTINCT FROM OLD.left_at THEN
+        NEW.is_active := false;
+    ELSIF NOT OLD.is_active THEN
+        NEW.left_at := NULL;
+    END IF;
+    RETURN NEW;
+END;
+$$;
+COMMENT ON FUNCTION @private@.follow_departure() IS
+    'Internal. Trigger: a member who gets a past left_at frees the place, and one who is activated again loses left_at.';
+CREATE OR REPLACE TRIGGER cohort_members_follow_departure
+    BEFORE INSERT OR UPDATE ON cohort_members
+    FOR EACH ROW WHEN (NEW.is_active AND NEW.left_at <= clock_timestamp())
+    EXECUTE FUNCTION @private@.follow_departure();
 
 -- The UPDATE locks the cohort's row. If two people take the last place concurrently, the second
 -- waits, counts the members again, and is rejected. Under REPEATABLE READ its count would miss the

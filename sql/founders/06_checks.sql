@@ -1,20 +1,18 @@
 -- Checks for the policies and triggers of the feed: consent, blocks, and the post of a comment or
 -- reaction.
 
--- The policy of social_feed_posts calls this only if community_core.consent_gates includes
--- social_feed.
 CREATE OR REPLACE FUNCTION shows_posts(author_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 BEGIN
-    RETURN @schema@.may_act_as() AND @schema@.has_consent(shows_posts.author_id, 'social_feed')
+    RETURN @schema@.may_act_as() AND @private@.consents(shows_posts.author_id, 'social_feed')
        AND EXISTS (SELECT FROM @schema@.social_feed_posts p WHERE p.author_id = shows_posts.author_id AND p.is_public);
 END;
 $$;
 COMMENT ON FUNCTION shows_posts(uuid) IS
 $$Checks whether the feed shows posts of an author.
 
-The author needs a public post, and the consent `social_feed` if that is enforced.
+The author needs a public post, and `has_consent` must be true for `social_feed`.
 Arguments:
 - author_id: The author, by the id of the account.
 Errors: None.
@@ -27,9 +25,9 @@ CREATE OR REPLACE FUNCTION blocked_members() RETURNS SETOF uuid
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     RETURN QUERY
-    SELECT CASE c.requester_id WHEN auth.uid() THEN c.recipient_id ELSE c.requester_id END
+    SELECT CASE c.requester_id WHEN @private@.caller_id() THEN c.recipient_id ELSE c.requester_id END
     FROM @schema@.founder_connections c
-    WHERE c.status = 'blocked' AND (c.requester_id = auth.uid() OR c.recipient_id = auth.uid()) AND auth.uid() = ANY (c.blocked_by);
+    WHERE c.status = 'blocked' AND (c.requester_id = @private@.caller_id() OR c.recipient_id = @private@.caller_id()) AND @private@.caller_id() = ANY (c.blocked_by);
 END;
 $$;
 COMMENT ON FUNCTION blocked_members() IS

@@ -45,20 +45,19 @@ CREATE INDEX social_feed_posts_milestone_id_idx ON social_feed_posts (milestone_
 
 CREATE POLICY social_feed_posts_select_authenticated ON social_feed_posts
     FOR SELECT TO authenticated
-    USING (author_id = (SELECT auth.uid())
-           OR (is_public AND (SELECT auth.uid()) IS NOT NULL
+    USING (author_id = (SELECT @private@.caller_id())
+           OR (is_public AND (SELECT @private@.caller_id()) IS NOT NULL
                AND author_id <> ALL (ARRAY(SELECT blocked_members()))
-               AND (NOT (SELECT community_core.consent_gated('social_feed'))
-                    OR community_core.memoized('shows_posts(uuid)', author_id))));
+               AND community_core.memoized('shows_posts(uuid)', author_id)));
 CREATE POLICY social_feed_posts_insert_own ON social_feed_posts
     FOR INSERT TO authenticated
-    WITH CHECK (author_id = (SELECT auth.uid())
+    WITH CHECK (author_id = (SELECT @private@.caller_id())
                 OR community_core.refuse_other_person(tableoid, 'author_id'));
 CREATE POLICY social_feed_posts_update_own ON social_feed_posts
     FOR UPDATE TO authenticated
-    USING (author_id = (SELECT auth.uid())) WITH CHECK (author_id = (SELECT auth.uid()));
+    USING (author_id = (SELECT @private@.caller_id())) WITH CHECK (author_id = (SELECT @private@.caller_id()));
 CREATE POLICY social_feed_posts_delete_own ON social_feed_posts
-    FOR DELETE TO authenticated USING (author_id = (SELECT auth.uid()));
+    FOR DELETE TO authenticated USING (author_id = (SELECT @private@.caller_id()));
 SELECT community_core.protect_columns('social_feed_posts',
     maintained => '{reaction_count, comment_count, updated_at}',
     immutable => '{author_id}', server => '{view_count, created_at}');
@@ -111,12 +110,12 @@ CREATE INDEX social_feed_reactions_user_id_idx ON social_feed_reactions (user_id
 -- nor add reactions and comments, but can always remove their own.
 CREATE POLICY social_feed_reactions_select_authenticated ON social_feed_reactions
     FOR SELECT TO authenticated
-    USING (user_id = (SELECT auth.uid())
+    USING (user_id = (SELECT @private@.caller_id())
            OR (user_id <> ALL (ARRAY(SELECT blocked_members()))
                AND community_core.memoized('may_read_post(uuid)', post_id)));
 CREATE POLICY social_feed_reactions_insert_own ON social_feed_reactions
     FOR INSERT TO authenticated
-    WITH CHECK ((user_id = (SELECT auth.uid())
+    WITH CHECK ((user_id = (SELECT @private@.caller_id())
                  OR community_core.refuse_other_person(tableoid, 'user_id'))
                 AND (may_read_post(post_id)
                      OR community_core.refuse(tableoid,
@@ -126,9 +125,9 @@ CREATE POLICY social_feed_reactions_insert_own ON social_feed_reactions
 -- succeeds.
 CREATE POLICY social_feed_reactions_update_own ON social_feed_reactions
     FOR UPDATE TO authenticated
-    USING (user_id = (SELECT auth.uid())) WITH CHECK (user_id = (SELECT auth.uid()));
+    USING (user_id = (SELECT @private@.caller_id())) WITH CHECK (user_id = (SELECT @private@.caller_id()));
 CREATE POLICY social_feed_reactions_delete_own ON social_feed_reactions
-    FOR DELETE TO authenticated USING (user_id = (SELECT auth.uid()));
+    FOR DELETE TO authenticated USING (user_id = (SELECT @private@.caller_id()));
 SELECT community_core.protect_columns('social_feed_reactions',
     immutable => '{post_id, user_id, reaction_type}', server => '{created_at}');
 CREATE OR REPLACE FUNCTION member(social_feed_reactions) RETURNS SETOF member_names
@@ -188,13 +187,13 @@ CREATE INDEX social_feed_comments_parent_comment_id_idx
 
 CREATE POLICY social_feed_comments_select_authenticated ON social_feed_comments
     FOR SELECT TO authenticated
-    USING (author_id = (SELECT auth.uid())
+    USING (author_id = (SELECT @private@.caller_id())
            OR CASE WHEN author_id <> ALL (ARRAY(SELECT blocked_members()))
                    THEN community_core.memoized('may_read_post(uuid)', post_id)
                    ELSE community_core.memoized('is_own_post(uuid)', post_id) END);
 CREATE POLICY social_feed_comments_insert_own ON social_feed_comments
     FOR INSERT TO authenticated
-    WITH CHECK ((author_id = (SELECT auth.uid())
+    WITH CHECK ((author_id = (SELECT @private@.caller_id())
                  OR community_core.refuse_other_person(tableoid, 'author_id'))
                 AND (may_read_post(post_id)
                      OR community_core.refuse(tableoid,
@@ -202,13 +201,13 @@ CREATE POLICY social_feed_comments_insert_own ON social_feed_comments
                          'It may have been deleted.')));
 CREATE POLICY social_feed_comments_update_own ON social_feed_comments
     FOR UPDATE TO authenticated
-    USING (author_id = (SELECT auth.uid())) WITH CHECK (author_id = (SELECT auth.uid()));
+    USING (author_id = (SELECT @private@.caller_id())) WITH CHECK (author_id = (SELECT @private@.caller_id()));
 -- Members can delete their own comments, and other people's comments on their own posts.
 CREATE POLICY social_feed_comments_delete_own ON social_feed_comments
     FOR DELETE TO authenticated
-    USING (author_id = (SELECT auth.uid())
+    USING (author_id = (SELECT @private@.caller_id())
            OR (SELECT p.author_id FROM social_feed_posts p
-               WHERE p.id = post_id) = (SELECT auth.uid()));
+               WHERE p.id = post_id) = (SELECT @private@.caller_id()));
 SELECT community_core.protect_columns('social_feed_comments', maintained => '{updated_at}',
     immutable => '{post_id, author_id, parent_comment_id}', server => '{created_at}');
 CREATE OR REPLACE TRIGGER social_feed_comments_create_profile
@@ -261,7 +260,7 @@ COMMENT ON TABLE removed_content IS
     'Posts that became private within the last day, so that clients can remove them from open pages. Read by members, written by a trigger.';
 CREATE INDEX removed_content_removed_at_idx ON removed_content (removed_at);
 CREATE POLICY removed_content_select_authenticated ON removed_content
-    FOR SELECT TO authenticated USING ((SELECT auth.uid()) IS NOT NULL);
+    FOR SELECT TO authenticated USING ((SELECT @private@.caller_id()) IS NOT NULL);
 
 CREATE OR REPLACE FUNCTION announce_removal() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

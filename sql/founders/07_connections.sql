@@ -51,23 +51,23 @@ CREATE UNIQUE INDEX founder_connections_pair_key
 
 CREATE POLICY founder_connections_select_party ON founder_connections
     FOR SELECT TO authenticated
-    USING (requester_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()));
+    USING (requester_id = (SELECT @private@.caller_id()) OR recipient_id = (SELECT @private@.caller_id()));
 CREATE POLICY founder_connections_insert_requester ON founder_connections
     FOR INSERT TO authenticated
-    WITH CHECK (requester_id = (SELECT auth.uid())
+    WITH CHECK (requester_id = (SELECT @private@.caller_id())
                 OR community_core.refuse_other_person(tableoid, 'requester_id'));
 CREATE POLICY founder_connections_update_party ON founder_connections
     FOR UPDATE TO authenticated
-    USING (requester_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()))
-    WITH CHECK (requester_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()));
+    USING (requester_id = (SELECT @private@.caller_id()) OR recipient_id = (SELECT @private@.caller_id()))
+    WITH CHECK (requester_id = (SELECT @private@.caller_id()) OR recipient_id = (SELECT @private@.caller_id()));
 -- Only the person who blocked can remove the block. A person whose request was declined cannot
 -- delete the row and ask again.
 CREATE POLICY founder_connections_delete_party ON founder_connections
     FOR DELETE TO authenticated
-    USING ((requester_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()))
-           AND blocked_by <@ ARRAY[(SELECT auth.uid())]
+    USING ((requester_id = (SELECT @private@.caller_id()) OR recipient_id = (SELECT @private@.caller_id()))
+           AND blocked_by <@ ARRAY[(SELECT @private@.caller_id())]
            AND ((status <> 'declined' AND declined_at IS NULL)
-                OR recipient_id = (SELECT auth.uid())));
+                OR recipient_id = (SELECT @private@.caller_id())));
 SELECT community_core.protect_columns('founder_connections', maintained => '{updated_at}',
     immutable => '{requester_id, recipient_id, source}',
     server => '{blocked_by, declined_at, created_at}', initial => '{status}');
@@ -195,7 +195,7 @@ CREATE OR REPLACE FUNCTION request_connection(member_id uuid, source text DEFAUL
 RETURNS founder_connections
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    member     CONSTANT uuid := auth.uid();
+    member     CONSTANT uuid := @private@.caller_id();
     connection @schema@.founder_connections;
 BEGIN
     IF member IS NULL THEN
@@ -244,7 +244,7 @@ Arguments:
 Errors:
 - 23503: The member does not exist.
 - 23514: The member is the caller, or an earlier request was declined.
-- 42501: The caller is not signed in, one of the two blocks the other, or an enforced consent is missing.
+- 42501: The caller is not signed in, one of the two blocks the other, or `source` is `fred_suggestion` and one of them does not consent to introductions.
 Example:
 -- As Ada:
 SELECT status FROM request_connection(:'ben');$$;

@@ -3,7 +3,7 @@
 CREATE OR REPLACE FUNCTION block_member(member_id uuid) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    member CONSTANT uuid := auth.uid();
+    member CONSTANT uuid := @private@.caller_id();
 BEGIN
     IF member IS NULL THEN
         RAISE EXCEPTION 'nobody is signed in' USING ERRCODE = 'insufficient_privilege',
@@ -44,7 +44,7 @@ GRANT EXECUTE ON FUNCTION block_member(uuid) TO authenticated, service_role;
 CREATE OR REPLACE FUNCTION unblock_member(member_id uuid) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    member CONSTANT uuid := auth.uid();
+    member CONSTANT uuid := @private@.caller_id();
 BEGIN
     UPDATE @schema@.founder_connections c SET blocked_by = pg_catalog.array_remove(c.blocked_by, member)
     WHERE LEAST(c.requester_id, c.recipient_id) = LEAST(member, unblock_member.member_id)

@@ -39,17 +39,17 @@ CREATE INDEX founder_messages_recipient_id_sender_id_idx
 
 CREATE POLICY founder_messages_select_party ON founder_messages
     FOR SELECT TO authenticated
-    USING (sender_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()));
+    USING (sender_id = (SELECT @private@.caller_id()) OR recipient_id = (SELECT @private@.caller_id()));
 CREATE POLICY founder_messages_insert_sender ON founder_messages
     FOR INSERT TO authenticated
-    WITH CHECK (sender_id = (SELECT auth.uid())
+    WITH CHECK (sender_id = (SELECT @private@.caller_id())
                 OR community_core.refuse_other_person(tableoid, 'sender_id'));
 -- The policy includes the sender, so that an upsert of an existing message succeeds. Triggers
 -- ensure that only is_read changes, and that only the recipient changes it.
 CREATE POLICY founder_messages_update_party ON founder_messages
     FOR UPDATE TO authenticated
-    USING (sender_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()))
-    WITH CHECK (sender_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()));
+    USING (sender_id = (SELECT @private@.caller_id()) OR recipient_id = (SELECT @private@.caller_id()))
+    WITH CHECK (sender_id = (SELECT @private@.caller_id()) OR recipient_id = (SELECT @private@.caller_id()));
 SELECT community_core.protect_columns('founder_messages',
     immutable => '{sender_id, recipient_id, content, metadata}',
     server => '{is_fred_facilitated, created_at}', initial => '{is_read}');

@@ -29,16 +29,16 @@ CREATE INDEX expert_listings_expertise_type_created_at_idx
     ON expert_listings (expertise_type, created_at DESC) WHERE is_active;
 
 CREATE POLICY expert_listings_select_authenticated ON expert_listings
-    FOR SELECT TO authenticated USING ((SELECT auth.uid()) IS NOT NULL);
+    FOR SELECT TO authenticated USING ((SELECT @private@.caller_id()) IS NOT NULL);
 CREATE POLICY expert_listings_insert_own ON expert_listings
     FOR INSERT TO authenticated
-    WITH CHECK (user_id = (SELECT auth.uid())
+    WITH CHECK (user_id = (SELECT @private@.caller_id())
                 OR community_core.refuse_other_person(tableoid, 'user_id'));
 CREATE POLICY expert_listings_update_own ON expert_listings
     FOR UPDATE TO authenticated
-    USING (user_id = (SELECT auth.uid())) WITH CHECK (user_id = (SELECT auth.uid()));
+    USING (user_id = (SELECT @private@.caller_id())) WITH CHECK (user_id = (SELECT @private@.caller_id()));
 CREATE POLICY expert_listings_delete_own ON expert_listings
-    FOR DELETE TO authenticated USING (user_id = (SELECT auth.uid()));
+    FOR DELETE TO authenticated USING (user_id = (SELECT @private@.caller_id()));
 SELECT community_core.protect_columns('expert_listings', maintained => '{updated_at}',
     immutable => '{user_id}', server => '{created_at}');
 CREATE OR REPLACE TRIGGER expert_listings_create_profile

@@ -9,14 +9,13 @@ CREATE OR REPLACE FUNCTION @private@.is_known_to_caller(person uuid) RETURNS boo
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 DECLARE
-    caller   CONSTANT uuid := auth.uid();
-    is_gated CONSTANT boolean := community_core.consent_gated('social_feed');
+    caller CONSTANT uuid := @private@.caller_id();
 BEGIN
     IF @schema@.may_act_as(person) THEN
         RETURN true;
     END IF;
     RETURN EXISTS (
-        SELECT FROM @schema@.community_directory d WHERE d.user_id = person AND NOT community_core.is_anonymous_guest()
+        SELECT FROM @schema@.community_directory d WHERE d.user_id = person
         UNION ALL SELECT FROM @schema@.expert_listings l WHERE l.user_id = person
         UNION ALL SELECT FROM @schema@.cohort_members m WHERE m.user_id = person AND m.cohort_id IN (SELECT @schema@.my_cohorts())
         UNION ALL SELECT FROM @schema@.founder_messages m WHERE m.sender_id = person AND m.recipient_id = caller
@@ -27,7 +26,7 @@ BEGIN
                   WHERE p.id IN (SELECT o.id FROM @schema@.social_feed_posts o WHERE o.author_id = person
                                  UNION ALL SELECT c.post_id FROM @schema@.social_feed_comments c WHERE c.author_id = person
                                  UNION ALL SELECT r.post_id FROM @schema@.social_feed_reactions r WHERE r.user_id = person)
-                    AND (p.author_id = caller OR p.is_public AND (NOT is_gated OR @schema@.shows_posts(p.author_id))));
+                    AND (p.author_id = caller OR p.is_public AND @schema@.shows_posts(p.author_id)));
 END;
 $$;
 COMMENT ON FUNCTION @private@.is_known_to_caller(uuid) IS

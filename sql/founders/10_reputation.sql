@@ -22,7 +22,7 @@ CREATE INDEX reputation_events_user_id_created_at_idx
     ON reputation_events (user_id, created_at DESC);
 
 CREATE POLICY reputation_events_select_own ON reputation_events
-    FOR SELECT TO authenticated USING (user_id = (SELECT auth.uid()));
+    FOR SELECT TO authenticated USING (user_id = (SELECT @private@.caller_id()));
 
 -- Tells no more than the leaderboard shows, so every signed-in user may call it.
 CREATE OR REPLACE FUNCTION directory_reputation() RETURNS TABLE (user_id uuid, points bigint)
@@ -119,12 +119,12 @@ COMMENT ON TABLE engagement_streaks IS
 COMMENT ON COLUMN engagement_streaks.current_streak IS 'Days in a row up to last_checkin_date.';
 
 CREATE POLICY engagement_streaks_select_own ON engagement_streaks
-    FOR SELECT TO authenticated USING (user_id = (SELECT auth.uid()));
+    FOR SELECT TO authenticated USING (user_id = (SELECT @private@.caller_id()));
 
 CREATE OR REPLACE FUNCTION record_checkin(day date DEFAULT current_date) RETURNS engagement_streaks
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    member    CONSTANT uuid := auth.uid();
+    member    CONSTANT uuid := @private@.caller_id();
     days_back CONSTANT integer := community_core.forum_setting('checkin_days_back');
     -- No place on earth is further behind than 12 hours.
     earliest  CONSTANT date := (now() AT TIME ZONE 'UTC' - interval '12 hours')::date - nullif(days_back, -1);

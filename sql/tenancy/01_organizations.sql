@@ -94,15 +94,44 @@ CREATE TABLE organization_members (
 COMMENT ON TABLE organization_members IS
     'Members of organizations, with the same roles as profiles. Changed by accept_invitation, set_member_role and remove_member.';
 SELECT community_core.create_value_rules('organization_members');
+SELECT community_core.protect_columns('organization_members',
+    immutable => '{organization_id, user_id}');
 CREATE INDEX organization_members_user_id_idx ON organization_members (user_id, joined_at);
+
+-- The account is read as a document, because not every auth.users has the column deleted_at.
+CREATE OR REPLACE FUNCTION @private@.is_active(user_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM FROM auth.users u WHERE u.id = is_active.user_id AND to_jsonb(u.*) ->> 'deleted_at' IS NOT NULL;
+    RETURN NOT FOUND;
+END
+$$;
+COMMENT ON FUNCTION @private@.is_active(uuid) IS
+    'Internal. Checks that an account is not soft-deleted. Stable.';
+
+-- A person's token can still be valid after the account is soft-deleted.
+CREATE OR REPLACE FUNCTION @private@.active_caller_id() RETURNS uuid
+LANGUAGE plpgsql STABLE PARALLEL SAFE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    caller CONSTANT uuid := @private@.caller_id();
+BEGIN
+    RETURN CASE WHEN @private@.is_active(caller) THEN caller END;
+END
+$$;
+COMMENT ON FUNCTION @private@.active_caller_id() IS
+    'Internal. Returns the id of the signed-in caller, or NULL for a guest or a soft-deleted account. Stable.';
+GRANT EXECUTE ON FUNCTION @private@.active_caller_id() TO authenticated, service_role;
 
 -- Policies call these two functions instead of reading profiles. A policy of profiles that reads
 -- profiles recurses endlessly (42P17). They return one value, not a set, so that an index on
 -- (organization_id, created_at) also gives the order. They are in PL/pgSQL, which caches plans.
+-- The profile only chooses among the memberships, so it gives no access without one.
 CREATE OR REPLACE FUNCTION current_organization_id() RETURNS uuid
 LANGUAGE plpgsql STABLE PARALLEL SAFE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN (SELECT p.organization_id FROM @schema@.profiles p WHERE p.id = auth.uid());
+    RETURN (SELECT m.organization_id FROM @schema@.profiles p
+            JOIN @schema@.organization_members m ON m.organization_id = p.organization_id AND m.user_id = p.id
+            WHERE p.id = (SELECT @private@.active_caller_id()));
 END
 $$;
 COMMENT ON FUNCTION current_organization_id() IS
@@ -115,8 +144,9 @@ SELECT name FROM organizations WHERE id = current_organization_id();$$;
 CREATE OR REPLACE FUNCTION administered_organization_id() RETURNS uuid
 LANGUAGE plpgsql STABLE PARALLEL SAFE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN (SELECT p.organization_id FROM @schema@.profiles p
-            WHERE p.id = auth.uid() AND p.role = 'admin');
+    RETURN (SELECT m.organization_id FROM @schema@.profiles p
+            JOIN @schema@.organization_members m ON m.organization_id = p.organization_id AND m.user_id = p.id
+            WHERE p.id = (SELECT @private@.active_caller_id()) AND m.role = 'admin');
 END
 $$;
 COMMENT ON FUNCTION administered_organization_id() IS
@@ -128,15 +158,35 @@ SELECT name FROM organizations WHERE id = administered_organization_id();$$;
 GRANT EXECUTE ON FUNCTION current_organization_id(), administered_organization_id()
     TO authenticated, service_role;
 
+-- All devices of a person share the current organization. A laptop that still shows Acme must not
+-- write to Globex because the person has switched on a phone.
+CREATE OR REPLACE FUNCTION @private@.default_organization_id() RETURNS uuid
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    caller      CONSTANT uuid := @private@.active_caller_id();
+    memberships CONSTANT bigint := (SELECT count(*) FROM @schema@.organization_members m WHERE m.user_id = caller);
+BEGIN
+    IF memberships > 1 THEN
+        RAISE EXCEPTION 'the organization is unknown: you belong to % organizations', memberships
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Pass organization_id.';
+    END IF;
+    RETURN @schema@.current_organization_id();
+END
+$$;
+COMMENT ON FUNCTION @private@.default_organization_id() IS
+    'Internal. Returns the current organization, for a write that names none. Raises 22023 if the caller belongs to several. Stable.';
+GRANT EXECUTE ON FUNCTION @private@.default_organization_id() TO authenticated, service_role;
+
 CREATE POLICY organization_members_select_people ON organization_members
     FOR SELECT TO authenticated
-    USING (user_id = (SELECT auth.uid()) OR organization_id = (SELECT current_organization_id()));
+    USING (user_id = (SELECT @private@.active_caller_id())
+           OR organization_id = (SELECT current_organization_id()));
 -- People read their current organization, and the others to which they can switch.
 CREATE POLICY organizations_select_people ON organizations
     FOR SELECT TO authenticated
     USING (id = (SELECT current_organization_id())
            OR id = ANY (ARRAY(SELECT m.organization_id FROM organization_members m
-                              WHERE m.user_id = (SELECT auth.uid()))));
+                              WHERE m.user_id = (SELECT @private@.active_caller_id()))));
 CREATE POLICY organizations_update_admins ON organizations
     FOR UPDATE TO authenticated
     USING (id = (SELECT administered_organization_id()))
@@ -146,15 +196,15 @@ SELECT community_core.protect_columns('organizations', maintained => '{admin_cou
 
 CREATE POLICY profiles_select_people ON profiles
     FOR SELECT TO authenticated
-    USING (organization_id = (SELECT current_organization_id()) OR id = (SELECT auth.uid()));
+    USING (organization_id = (SELECT current_organization_id()) OR id = (SELECT @private@.caller_id()));
 CREATE POLICY profiles_insert_own ON profiles
     FOR INSERT TO authenticated
-    WITH CHECK (id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'id'));
+    WITH CHECK (id = (SELECT @private@.caller_id()) OR community_core.refuse_other_person(tableoid, 'id'));
 CREATE POLICY profiles_update_own_and_admins ON profiles
     FOR UPDATE TO authenticated
-    USING (organization_id = (SELECT administered_organization_id()) OR id = (SELECT auth.uid()))
+    USING (organization_id = (SELECT administered_organization_id()) OR id = (SELECT @private@.caller_id()))
     WITH CHECK (organization_id = (SELECT administered_organization_id())
-                OR id = (SELECT auth.uid()));
+                OR id = (SELECT @private@.caller_id()));
 SELECT community_core.protect_columns('profiles', maintained => '{updated_at}',
     server => '{email, created_at}',
     functions => '{"organization_id": "switch_organization(organization_id)", "role": "set_member_role(member_id, role)"}');

@@ -9,6 +9,10 @@ DECLARE
     account jsonb := (SELECT to_jsonb(u) FROM auth.users u WHERE u.id = NEW.id AND u.id = coalesce(auth.uid(), u.id));
 BEGIN
     NEW.email := coalesce(NEW.email, account ->> 'email', '');
+    -- NEW becomes the row "excluded" of an upsert, which must be able to clear the name and picture.
+    IF EXISTS (SELECT FROM @schema@.profiles p WHERE p.id = NEW.id) THEN
+        RETURN NEW;
+    END IF;
     NEW.full_name := coalesce(NEW.full_name, community_core.signup_name(account -> 'raw_user_meta_data'));
     NEW.avatar_url := coalesce(NEW.avatar_url, community_core.signup_picture(account -> 'raw_user_meta_data'));
     RETURN NEW;
@@ -111,20 +115,21 @@ CREATE OR REPLACE TRIGGER profiles_follow_profile_on_update
     AFTER UPDATE ON profiles REFERENCING OLD TABLE AS old_rows NEW TABLE AS new_rows
     FOR EACH STATEMENT EXECUTE FUNCTION follow_profile();
 
+-- A person who loses the current organization does not move to another one, because a page that still
+-- shows the former organization would then write there.
 CREATE OR REPLACE FUNCTION follow_membership() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    next @schema@.organization_members;
 BEGIN
-    IF TG_OP = 'DELETE' THEN
-        SELECT m.* INTO next FROM @schema@.organization_members m
-        WHERE m.user_id = OLD.user_id ORDER BY m.joined_at LIMIT 1 FOR NO KEY UPDATE;
-        UPDATE @schema@.profiles p SET organization_id = next.organization_id, role = coalesce(next.role, 'member')
-        WHERE p.id = OLD.user_id AND coalesce(p.organization_id, OLD.organization_id) = OLD.organization_id;
-    ELSE
+    IF TG_OP = 'INSERT' THEN
         UPDATE @schema@.profiles p SET organization_id = NEW.organization_id, role = NEW.role
         WHERE p.id = NEW.user_id AND coalesce(p.organization_id, NEW.organization_id) = NEW.organization_id
           AND (p.organization_id, p.role) IS DISTINCT FROM (NEW.organization_id, NEW.role);
+    ELSIF (OLD.organization_id, OLD.user_id) IS NOT DISTINCT FROM (NEW.organization_id, NEW.user_id) THEN
+        UPDATE @schema@.profiles p SET role = NEW.role
+        WHERE p.id = NEW.user_id AND p.organization_id = NEW.organization_id AND p.role IS DISTINCT FROM NEW.role;
+    ELSE
+        UPDATE @schema@.profiles p SET organization_id = NULL, role = 'member'
+        WHERE p.id = OLD.user_id AND coalesce(p.organization_id, OLD.organization_id) = OLD.organization_id;
     END IF;
     RETURN NULL;
 EXCEPTION WHEN integrity_constraint_violation THEN
@@ -132,23 +137,10 @@ EXCEPTION WHEN integrity_constraint_violation THEN
 END
 $$;
 COMMENT ON FUNCTION follow_membership() IS
-    'Trigger function of organization_members: the profile has the role in the current organization. A person who leaves that organization works in the next one, if there is one.';
+    'Trigger function of organization_members: the profile has the role in the current organization. A person who leaves that organization has no current one.';
 CREATE OR REPLACE TRIGGER organization_members_follow_membership
     AFTER INSERT OR UPDATE OR DELETE ON organization_members
     FOR EACH ROW EXECUTE FUNCTION follow_membership();
-
--- After a deletion, follow_membership locks the person's next membership. Without a common order,
--- two transactions that delete different memberships of one person would each wait for the other's.
-CREATE OR REPLACE FUNCTION @private@.lock_memberships(user_ids uuid[]) RETURNS void
-LANGUAGE plpgsql
-SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
-BEGIN
-    PERFORM FROM @schema@.organization_members m WHERE m.user_id = ANY (user_ids)
-    ORDER BY m.user_id, m.organization_id FOR NO KEY UPDATE;
-END
-$$;
-COMMENT ON FUNCTION @private@.lock_memberships(uuid[]) IS
-    'Internal. Locks all memberships of these people. The caller has locked the organization that they leave. Volatile.';
 
 CREATE OR REPLACE FUNCTION switch_organization(organization_id uuid) RETURNS organizations
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -158,7 +150,7 @@ DECLARE
 BEGIN
     -- The lock waits for an admin who is removing or demoting the caller. Otherwise follow_profile would undo that.
     SELECT o.* INTO chosen FROM @schema@.organizations o JOIN @schema@.organization_members m ON m.organization_id = o.id
-    WHERE o.id = switch_organization.organization_id AND m.user_id = auth.uid() FOR NO KEY UPDATE OF m;
+    WHERE o.id = switch_organization.organization_id AND m.user_id = (SELECT @private@.active_caller_id()) FOR NO KEY UPDATE OF m;
     IF chosen.id IS NULL THEN
         RAISE EXCEPTION 'you belong to no organization "%"', switch_organization.organization_id
             USING ERRCODE = 'insufficient_privilege', HINT = 'Choose one of your rows of organization_members.';
@@ -186,7 +178,7 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     founded @schema@.organizations;
 BEGIN
-    IF auth.uid() IS NULL THEN
+    IF @private@.active_caller_id() IS NULL THEN
         RAISE EXCEPTION 'nobody is signed in'
             USING ERRCODE = 'insufficient_privilege', HINT = 'Sign in: the person who founds it is its first admin.';
     END IF;
@@ -235,16 +227,17 @@ BEGIN
         RAISE EXCEPTION 'you are not working as an admin of organization "%"', close_organization.slug
             USING ERRCODE = 'insufficient_privilege', HINT = 'Switch to the organization, or ask one of its admins.';
     END IF;
-    PERFORM @private@.lock_memberships(ARRAY(SELECT m.user_id FROM @schema@.organization_members m WHERE m.organization_id = closed_id));
+    -- The cascade may update the profiles first, but switch_organization locks a membership before its profile.
+    PERFORM FROM @schema@.organization_members m WHERE m.organization_id = closed_id ORDER BY m.user_id FOR NO KEY UPDATE;
     DELETE FROM @schema@.organizations o WHERE o.id = closed_id;
 EXCEPTION WHEN integrity_constraint_violation THEN
     @raise_without_row@;
 END
 $$;
 COMMENT ON FUNCTION close_organization(text) IS
-$$Deletes the caller's current organization with all its data, except for the audit log.
+$$Deletes the caller's current organization with all its data.
 
-The log keeps the values of its customers, sales and activities until the database's owner erases them with `erase_audit_record`.
+The next `maintain()` erases the values of its customers, sales and activities from the audit log. A legal hold defers that.
 The service can close any organization.
 Arguments:
 - slug: The organization's slug, which guards against closing the wrong one.

@@ -1,15 +1,4 @@
--- Defines who is active, and refuses or reports an organization whose members have no active admin.
-
--- The account is read as a document, because not every auth.users has the column deleted_at.
-CREATE OR REPLACE FUNCTION @private@.is_active(user_id uuid) RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    PERFORM FROM auth.users u WHERE u.id = is_active.user_id AND to_jsonb(u.*) ->> 'deleted_at' IS NOT NULL;
-    RETURN NOT FOUND;
-END
-$$;
-COMMENT ON FUNCTION @private@.is_active(uuid) IS
-    'Internal. Checks that an account is not soft-deleted. Stable.';
+-- Refuses or reports an organization whose members have no active admin.
 
 CREATE OR REPLACE FUNCTION @private@.has_active_admin(organization_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$

@@ -84,9 +84,11 @@ DECLARE
     joined       uuid[];
 BEGIN
     IF NOT serves THEN
+        IF administered IS NULL THEN
+            administered := @private@.default_organization_id();
+        END IF;
         SELECT m.organization_id INTO administered FROM @schema@.organization_members m
-        WHERE m.user_id = auth.uid() AND m.role = 'admin'
-          AND m.organization_id = coalesce(administered, @schema@.current_organization_id());
+        WHERE m.user_id = (SELECT @private@.active_caller_id()) AND m.role = 'admin' AND m.organization_id = administered;
     ELSIF administered IS NULL THEN
         joined := ARRAY(SELECT m.organization_id FROM @schema@.organization_members m WHERE m.user_id = member_id);
         IF cardinality(joined) <> 1 THEN
@@ -109,7 +111,7 @@ BEGIN
 END
 $$;
 COMMENT ON FUNCTION lock_administered_organization(uuid, uuid) IS
-    'Locks an organization for one of its admins or the server, and returns it. organization_id: by default the admin''s current one, for the server the only one of member_id. Errors: 42501 not an admin, 22023 the server must name it, 23503 there is none. For other functions.';
+    'Locks an organization for one of its admins or the server, and returns it. organization_id: by default the admin''s only one, for the server the only one of member_id. Errors: 42501 not an admin, 22023 the caller must name it, 23503 there is none. For other functions.';
 
 -- Anybody can become an admin by creating an organization, and a member's role is copied to
 -- profiles, where a role such as superadmin may apply to the whole site. Call this after the write,
@@ -152,14 +154,14 @@ $$Sets a member's role in an organization.
 Arguments:
 - member_id: The member, by the id of the account.
 - role: `admin`, `member`, or another role that an adopted table allows. Of these other roles, a person can pass only `viewer` and the member's present role.
-- organization_id: The organization. NULL means the caller's current one. The service must pass it if the member belongs to several.
+- organization_id: The organization. A person who belongs to several must pass it. The service must pass it if the member does.
 Errors:
-- 22023: The service must name the organization.
+- 22023: `organization_id` is needed.
 - 23514: The role is not valid, only the service can assign it, or the organization would lose its last active admin.
 - 42501: The caller is neither an admin nor the service, or the organization has no such member.
 Example:
 -- As Ada:
-SELECT set_member_role(:'ben', 'admin');
+SELECT set_member_role(:'ben', 'admin', :'acme');
 SELECT full_name, role FROM colleagues();$$;
 
 CREATE OR REPLACE FUNCTION remove_member(member_id uuid, organization_id uuid DEFAULT NULL)
@@ -169,13 +171,12 @@ DECLARE
     organization uuid;
     former_role  text;
 BEGIN
-    IF member_id = auth.uid() THEN
-        organization := coalesce(organization_id, @schema@.current_organization_id());
+    IF member_id = @private@.active_caller_id() THEN
+        organization := coalesce(organization_id, @private@.default_organization_id());
         PERFORM FROM @schema@.organizations o WHERE o.id = organization FOR NO KEY UPDATE;
     ELSE
         organization := @schema@.lock_administered_organization(organization_id, member_id);
     END IF;
-    PERFORM @private@.lock_memberships(ARRAY[member_id]);
     DELETE FROM @schema@.organization_members m
     WHERE m.user_id = member_id AND m.organization_id = organization RETURNING m.role INTO former_role;
     IF NOT FOUND THEN
@@ -192,14 +193,14 @@ $$Removes a member from an organization.
 A member leaves by passing the member's own id. The organization's open invitations to the member's present and former addresses end.
 Arguments:
 - member_id: The member, by the id of the account.
-- organization_id: The organization. NULL means the caller's current one. The service must pass it if the member belongs to several.
+- organization_id: The organization. A person who belongs to several must pass it. The service must pass it if the member does.
 Errors:
-- 22023: The service must name the organization.
+- 22023: `organization_id` is needed.
 - 23514: The member is the last active admin of an organization with other members.
 - 42501: The organization has no such member, or the caller is not an admin, the service or that member.
 Example:
 -- As Ada:
-SELECT remove_member(:'ben');
+SELECT remove_member(:'ben', :'acme');
 SELECT full_name FROM colleagues();$$;
 
 CREATE OR REPLACE FUNCTION invite_member(email text, role text DEFAULT 'member',
@@ -235,14 +236,14 @@ Your application sends the id to the person. A second call renews the open invit
 Arguments:
 - email: The person's e-mail address.
 - role: `admin`, `member`, or another role that an adopted table allows. Of these other roles, a person can pass only `viewer`.
-- organization_id: The organization. NULL means the caller's current one. The service must pass it.
+- organization_id: The organization. A person who belongs to several must pass it, and so must the service.
 Errors:
-- 22023: The service must name the organization.
+- 22023: `organization_id` is needed.
 - 23514: The person is already a member, the address or the role is not valid, or only the service can assign the role.
 - 42501: The caller is neither an admin nor the service.
 Example:
 -- As Ada:
-SELECT invite_member('dana@example.org') IS NOT NULL AS invited;$$;
+SELECT invite_member('dana@example.org', organization_id => :'acme') IS NOT NULL AS invited;$$;
 
 CREATE OR REPLACE FUNCTION hand_over_organization(member_id uuid, organization_id uuid DEFAULT NULL)
 RETURNS void
@@ -269,14 +270,14 @@ $$Makes a member an admin, and the caller an ordinary member.
 If the service calls, the member replaces the only active admin and all soft-deleted ones.
 Arguments:
 - member_id: The member, by the id of the account.
-- organization_id: The organization. NULL means the caller's current one. The service must pass it if the member belongs to several.
+- organization_id: The organization. A person who belongs to several must pass it. The service must pass it if the member does.
 Errors:
-- 22023: The service must name the organization, or the organization has several admins to replace.
+- 22023: `organization_id` is needed, or the organization has several admins to replace.
 - 23514: The member's account is soft-deleted, and no active admin would remain.
 - 42501: The caller is neither an admin nor the service, or the organization has no such member.
 Example:
 -- As Ada:
-SELECT hand_over_organization(:'ben');
+SELECT hand_over_organization(:'ben', :'acme');
 SELECT full_name, role FROM colleagues();$$;
 
 GRANT EXECUTE ON FUNCTION set_member_role(uuid, text, uuid), remove_member(uuid, uuid),

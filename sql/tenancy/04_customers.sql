@@ -3,7 +3,7 @@
 
 CREATE TABLE customers (
     id                 uuid          NOT NULL DEFAULT gen_random_uuid(),
-    organization_id    uuid          NOT NULL DEFAULT current_organization_id(),
+    organization_id    uuid          NOT NULL DEFAULT @private@.default_organization_id(),
     name               text          NOT NULL,
     email              text,
     company            text,
@@ -25,7 +25,7 @@ COMMENT ON TABLE customers IS
 COMMENT ON COLUMN customers.total_revenue IS
     'The sum of its revenue. Maintained by the counter engine.';
 COMMENT ON COLUMN customers.last_purchase_date IS
-    'The date of the customer''s latest revenue with a positive amount, at midnight UTC. Maintained by the counter engine.';
+    'The date of the customer''s latest revenue with a positive amount, at midnight UTC. Maintained by the counter engine. The service role can import a date in an INSERT.';
 COMMENT ON COLUMN customers.deleted_at IS
     'The time of the soft deletion, or NULL. Only admins see a deleted customer. Written by admins, or by delete_customer and restore_customer.';
 SELECT community_core.create_value_rules('customers',
@@ -53,8 +53,8 @@ CREATE POLICY customers_update_admins ON customers
 CREATE POLICY customers_delete_admins ON customers
     FOR DELETE TO authenticated USING (organization_id = (SELECT administered_organization_id()));
 SELECT community_core.protect_columns('customers',
-    maintained => '{total_revenue, last_purchase_date, updated_at}',
-    immutable => '{organization_id}', server => '{created_at}');
+    maintained => '{total_revenue, updated_at}',
+    immutable => '{organization_id}', server => '{last_purchase_date, created_at}');
 
 CREATE OR REPLACE FUNCTION delete_customer(customer_id uuid) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$

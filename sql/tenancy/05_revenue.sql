@@ -2,7 +2,7 @@
 
 CREATE TABLE revenue (
     id              uuid          NOT NULL DEFAULT gen_random_uuid(),
-    organization_id uuid          NOT NULL DEFAULT current_organization_id(),
+    organization_id uuid          NOT NULL DEFAULT @private@.default_organization_id(),
     customer_id     uuid,
     amount          numeric(12,2) NOT NULL,
     date            date          NOT NULL,

@@ -2,7 +2,7 @@
 
 CREATE TABLE activities (
     id              uuid        NOT NULL DEFAULT gen_random_uuid(),
-    organization_id uuid        NOT NULL DEFAULT current_organization_id(),
+    organization_id uuid        NOT NULL DEFAULT @private@.default_organization_id(),
     type            text        NOT NULL,
     customer_id     uuid,
     metadata        jsonb       DEFAULT '{}',
@@ -18,7 +18,9 @@ CREATE TABLE activities (
 );
 COMMENT ON TABLE activities IS
     'Activities of an organization, optionally linked to one of its customers. Members read them, and admins write them.';
-SELECT community_core.create_value_rules('activities', '{"metadata": "json 1000000"}');
+COMMENT ON COLUMN activities.created_at IS 'The time of the activity. An admin can set it, for example in an import.';
+SELECT community_core.create_value_rules('activities',
+    '{"metadata": "json 1000000", "created_at": "finite"}');
 CREATE INDEX idx_activities_org_id ON activities (organization_id, created_at DESC);
 CREATE INDEX idx_activities_type ON activities (organization_id, type, created_at DESC);
 CREATE INDEX idx_activities_metadata ON activities USING gin (metadata);
@@ -40,5 +42,22 @@ CREATE POLICY activities_update_admins ON activities
     WITH CHECK (organization_id = (SELECT administered_organization_id()));
 CREATE POLICY activities_delete_admins ON activities
     FOR DELETE TO authenticated USING (organization_id = (SELECT administered_organization_id()));
-SELECT community_core.protect_columns('activities', immutable => '{organization_id}',
-    server => '{created_at}');
+SELECT community_core.protect_columns('activities', immutable => '{organization_id}');
+
+-- created_at is an activity's only date, so admins may set it. A client that saves a whole row does
+-- not mean to change it: an upsert sends the default, and JavaScript truncates it to milliseconds.
+CREATE OR REPLACE FUNCTION @private@.keep_activity_date() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF NEW.created_at IS NULL OR NEW.created_at = date_trunc('milliseconds', OLD.created_at)
+       OR (NEW.created_at = now() AND NOT community_core.is_service()) THEN
+        NEW.created_at := coalesce(OLD.created_at, now());
+    END IF;
+    RETURN NEW;
+END
+$$;
+COMMENT ON FUNCTION @private@.keep_activity_date() IS
+    'Internal. Trigger: an activity keeps its date if a client sends NULL, the default, or the same time in milliseconds.';
+CREATE OR REPLACE TRIGGER activities_keep_date
+    BEFORE INSERT OR UPDATE OF created_at ON activities
+    FOR EACH ROW EXECUTE FUNCTION @private@.keep_activity_date();

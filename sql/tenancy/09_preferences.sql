@@ -15,16 +15,16 @@ COMMENT ON TABLE user_preferences IS
 SELECT community_core.create_value_rules('user_preferences');
 
 CREATE POLICY user_preferences_select_own ON user_preferences
-    FOR SELECT TO authenticated USING (user_id = (SELECT auth.uid()));
+    FOR SELECT TO authenticated USING (user_id = (SELECT @private@.caller_id()));
 CREATE POLICY user_preferences_insert_own ON user_preferences
     FOR INSERT TO authenticated
-    WITH CHECK (user_id = (SELECT auth.uid())
+    WITH CHECK (user_id = (SELECT @private@.caller_id())
                 OR community_core.refuse_other_person(tableoid, 'user_id'));
 CREATE POLICY user_preferences_update_own ON user_preferences
     FOR UPDATE TO authenticated
-    USING (user_id = (SELECT auth.uid())) WITH CHECK (user_id = (SELECT auth.uid()));
+    USING (user_id = (SELECT @private@.caller_id())) WITH CHECK (user_id = (SELECT @private@.caller_id()));
 CREATE POLICY user_preferences_delete_own ON user_preferences
-    FOR DELETE TO authenticated USING (user_id = (SELECT auth.uid()));
+    FOR DELETE TO authenticated USING (user_id = (SELECT @private@.caller_id()));
 SELECT community_core.protect_columns('user_preferences', maintained => '{updated_at}');
 
 CREATE OR REPLACE FUNCTION create_profile() RETURNS trigger

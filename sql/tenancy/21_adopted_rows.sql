@@ -41,11 +41,12 @@ BEGIN
     PERFORM @private@.allow_roles(ARRAY(
         SELECT unnest(c.roles) FROM @private@.role_checks('profiles') c
         UNION SELECT p.role FROM @schema@.profiles p WHERE p.id = ANY (people) AND p.role IS NOT NULL));
-    -- The row locks keep a person from leaving between the read and the write.
+    -- The row locks keep a person from leaving between the read and the write. A person who has any
+    -- membership was not adopted: the membership that the profile names has been moved elsewhere.
     people := ARRAY(
         SELECT p.id FROM @schema@.profiles p JOIN @schema@.organizations o ON o.id = p.organization_id
         WHERE p.id = ANY (people)
-          AND NOT EXISTS (SELECT FROM @schema@.organization_members m WHERE m.organization_id = o.id AND m.user_id = p.id)
+          AND NOT EXISTS (SELECT FROM @schema@.organization_members m WHERE m.user_id = p.id)
         ORDER BY p.id FOR SHARE OF p);
     IF people = '{}' THEN
         RETURN;
@@ -94,12 +95,12 @@ CREATE OR REPLACE FUNCTION check_adopted_rows(adopted text[])
 RETURNS TABLE (object text, level text, value numeric, unit text, detail text, hint text)
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     SELECT $name$@schema@.profiles$name$, 'warn', count(*)::numeric, 'rows',
-           'these people have an organization but no row in organization_members, so admins can neither list nor remove them; their roles: '
+           'these people have an organization but no row in organization_members, so they have no access to it; their roles: '
                || left(string_agg(DISTINCT p.role, ', '), 200),
            format('SELECT community_core.install_module(''tenancy'', %L)', (parse_ident($name$@schema@$name$))[1])
     FROM @schema@.profiles p
     WHERE 'profiles' = ANY (check_adopted_rows.adopted) AND p.organization_id IS NOT NULL
-      AND NOT EXISTS (SELECT FROM @schema@.organization_members m WHERE m.organization_id = p.organization_id AND m.user_id = p.id)
+      AND NOT EXISTS (SELECT FROM @schema@.organization_members m WHERE m.user_id = p.id)
     HAVING count(*) > 0;
 $$;
 COMMENT ON FUNCTION check_adopted_rows(text[]) IS

@@ -16,6 +16,6 @@ SELECT module, unnest(names::text[]) AS name FROM (VALUES
 ) AS listed (module, names);
 
 CREATE TABLE test.write_helpers (module, name) AS VALUES
-    ('linkup', 'current_user_id'), ('tenancy', 'current_organization_id'),
+    ('linkup', 'current_user_id'), ('tenancy', 'default_organization_id'),
     ('spaces', 'may_read_space'), ('spaces', 'may_write_in'), ('spaces', 'require_not_banned'),
     ('spaces', 'require_open_thread'), ('spaces', 'require_privilege'), ('spaces', 'require_writer');

@@ -2,7 +2,7 @@
 -- no_role_or_job_gains_from_a_row_that_needs_no_confirmation tests these reasons.
 CREATE TABLE test.reasons (reason text, module text, names text[]);
 INSERT INTO test.reasons VALUES
-    ('only restricts', 'founders', '{cohorts, deleted_profiles}'),
+    ('only restricts', 'founders', '{cohorts, deleted_consents, deleted_profiles}'),
     ('only restricts', 'linkup', '{regions, safety_holds, user_blocks, user_strikes}'),
     ('only restricts', 'spaces', '{automod_rules, blocks, post_templates, questions, sanctions}'),
     ('only restricts', 'tenancy', '{ai_usage_log, ai_usage_months}'),
@@ -35,7 +35,8 @@ INSERT INTO test.reasons VALUES
     ('internal, so no application has it', 'founders',
      '{consent_audit_log_head, consent_audit_log_seal, former_identifiers, irs_by_group_benchmark, irs_by_group_blocks,
        irs_by_group_groups, irs_by_group_memory, irs_by_group_people, irs_by_group_queue, irs_by_group_withdrawn}'),
-    ('internal, so no application has it', 'forum', '{former_identifiers, retention_log_head, retention_log_seal, search_words}'),
+    ('internal, so no application has it', 'forum',
+     '{cleared_profile_columns, former_identifiers, goal_locks, retention_log_head, retention_log_seal, search_words}'),
     ('internal, so no application has it', 'linkup',
      '{admin_audit_log_head, admin_audit_log_seal, contact_exchange_choices_mutual, former_identifiers, former_user_identifiers,
        latest_answers, retention_log_head, retention_log_seal}'),
@@ -43,4 +44,4 @@ INSERT INTO test.reasons VALUES
      '{announcements, audit_logs_head, audit_logs_seal, former_identifiers, retention_log_head, retention_log_seal, search_words,
        space_guests, unmaintained, unused_profiles, webhook_secrets}'),
     ('internal, so no application has it', 'tenancy',
-     '{audit_logs_head, audit_logs_seal, former_identifiers, retention_log_head, retention_log_seal}');
+     '{audit_logs_head, audit_logs_seal, closed_organizations, former_identifiers, retention_log_head, retention_log_seal}');

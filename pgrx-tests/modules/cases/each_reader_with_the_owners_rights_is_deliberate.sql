@@ -19,6 +19,7 @@ INSERT INTO test.deliberate VALUES
     ('spaces', 'reads only settings', '{vote_points}'),
     ('founders', 'gives ids to a policy', '{blocked_members, my_cohorts}'),
     ('tenancy', 'gives ids to a policy', '{administered_organization_id, current_organization_id}'),
+    ('tenancy_private', 'gives ids to a policy or a default', '{active_caller_id, default_organization_id}'),
     ('linkup', 'gives ids to a policy', '{current_user_id, my_exchange_ids, my_fellows, my_linkup_ids, my_shared_linkup_ids}'),
     ('spaces_private', 'gives ids to a policy', '{cases_against_caller, known_spaces, shadow_bans, silenced_senders}'),
     ('spaces', 'gives ids to a policy',

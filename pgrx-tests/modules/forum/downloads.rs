@@ -196,8 +196,7 @@ mod tests {
         assert_eq!(seen("10.9.8.7, 192.0.2.1, 203.0.113.5"), "192.0.2.1");
         assert_eq!(seen("192.0.2.1"), "192.0.2.1");
         run("SET LOCAL community_core.trusted_proxies = 0");
-        let direct = text("SELECT host(inet_client_addr())");
-        assert_eq!(seen("192.0.2.1"), direct);
+        assert_eq!(seen("192.0.2.1"), "");
     }
 
     #[pg_test]

@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[pg_test]
-    fn a_category_that_is_no_gate_needs_no_consent() {
+    fn a_gate_decides_only_what_silence_means() {
         let (yes, no, silent) = (person(), person(), person());
         consent(&yes, "messaging", true);
         consent(&no, "messaging", false);
@@ -184,7 +184,7 @@ mod tests {
         };
         assert_eq!(
             [asked(&yes), asked(&no), asked(&silent)],
-            ["true", "true", "true"]
+            ["true", "false", "true"]
         );
         gates("benchmarks, messaging");
         assert_eq!(

@@ -46,7 +46,8 @@ mod tests {
         gates("benchmarks");
         assert_eq!(
             outcome(As::Person(&bob), "SELECT FROM founders.community_directory"),
-            "2"
+            "1",
+            "Bob has never answered, and Ada's no holds"
         );
     }
 

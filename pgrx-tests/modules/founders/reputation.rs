@@ -107,6 +107,7 @@ mod tests {
 
     #[pg_test]
     fn a_checkin_extends_keeps_or_restarts_the_streak() {
+        run("SET LOCAL community_core.checkin_days_back = -1");
         let me = person();
         for (day, wanted) in [
             ("2026-02-27", "1 1 1 2026-02-27 2026-02-27"),

@@ -82,12 +82,13 @@ SELECT id FROM community_resources r
 WHERE download_count <> (SELECT count(*) FROM resource_downloads WHERE resource_id = r.id)
   OR rating <> (SELECT coalesce(round(avg(rating), 2), 0) FROM resource_ratings WHERE resource_id = r.id);
 
--- Never: A stored ranking differs from rank().
-SELECT id FROM
-    (SELECT h.id, ranking, rank() OVER (PARTITION BY goal_id ORDER BY days_to_complete)
-        FROM user_goal_history h LEFT JOIN goal_metrics ON user_goal_history_id = h.id
-        WHERE status = 'completed') r
-WHERE ranking IS DISTINCT FROM rank;
+-- Never: A stored ranking differs from the number of other members who were faster, plus one.
+WITH attempts AS (
+    SELECT h.id, user_id, goal_id, ranking, days_to_complete AS days
+    FROM user_goal_history h LEFT JOIN goal_metrics ON user_goal_history_id = h.id WHERE status = 'completed')
+SELECT id FROM attempts a
+WHERE ranking IS DISTINCT FROM
+    (SELECT 1 + count(DISTINCT user_id) FROM attempts WHERE goal_id = a.goal_id AND user_id <> a.user_id AND days < a.days);
 
 -- Never: The current goal is not active.
 SELECT id FROM profiles p

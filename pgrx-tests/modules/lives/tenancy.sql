@@ -15,8 +15,8 @@ SELECT me, slug FROM admins JOIN organizations ON id = organization_id;
 SELECT close_organization(:slug);
 
 -- Action 9: invite
-SELECT me, email FROM admins, auth.users;
-SELECT invite_member(:email, '{admin,member}');
+SELECT me, email, organization_id FROM admins, auth.users;
+SELECT invite_member(:email, '{admin,member}', :organization_id);
 
 -- Action 1: invite by server
 SELECT organization_id, email FROM admins, auth.users;
@@ -31,24 +31,24 @@ SELECT user_id AS me, organization_id FROM organization_members;
 SELECT switch_organization(:organization_id);
 
 -- Action 6: role
-SELECT me, user_id FROM admins JOIN organization_members USING (organization_id);
-SELECT set_member_role(:user_id, '{admin,member}');
+SELECT me, user_id, organization_id FROM admins JOIN organization_members USING (organization_id);
+SELECT set_member_role(:user_id, '{admin,member}', :organization_id);
 
 -- Action 2: hand over
-SELECT me, user_id FROM admins JOIN organization_members USING (organization_id);
-SELECT hand_over_organization(:user_id);
+SELECT me, user_id, organization_id FROM admins JOIN organization_members USING (organization_id);
+SELECT hand_over_organization(:user_id, :organization_id);
 
 -- Action 2: remove
-SELECT me, user_id FROM admins JOIN organization_members USING (organization_id);
-SELECT remove_member(:user_id);
+SELECT me, user_id, organization_id FROM admins JOIN organization_members USING (organization_id);
+SELECT remove_member(:user_id, :organization_id);
 
 -- Action 2: leave
-TABLE people;
-SELECT remove_member(:me);
+SELECT user_id AS me, organization_id FROM organization_members;
+SELECT remove_member(:me, :organization_id);
 
 -- Action 2: customer
 TABLE admins;
-INSERT INTO customers (name, status) VALUES (:key, 'active');
+INSERT INTO customers (organization_id, name, status) VALUES (:organization_id, :key, 'active');
 
 -- Action 2: hide customer
 SELECT me, id FROM admins JOIN customers USING (organization_id);
@@ -59,8 +59,8 @@ SELECT me, id FROM admins JOIN customers USING (organization_id);
 DELETE FROM customers WHERE id = :id;
 
 -- Action 8: sale or refund
-SELECT me, id FROM admins JOIN customers USING (organization_id);
-INSERT INTO revenue (customer_id, amount, date) VALUES (:id, :n - 20, current_date - :n);
+SELECT me, id, organization_id FROM admins JOIN customers USING (organization_id);
+INSERT INTO revenue (organization_id, customer_id, amount, date) VALUES (:organization_id, :id, :n - 20, current_date - :n);
 
 -- Action 3: move sale
 SELECT me, r.id, c.id AS c
@@ -113,4 +113,5 @@ SELECT * FROM community_core.verify_audit('audit_logs');
 SELECT organization_id FROM customers
 UNION SELECT organization_id FROM revenue
 UNION SELECT organization_id FROM audit_logs;
-SELECT id FROM organizations EXCEPT SELECT organization_id FROM organization_members WHERE user_id = :me;
+SELECT id FROM organizations
+EXCEPT SELECT organization_id FROM organization_members JOIN people ON me = user_id WHERE user_id = :me;

@@ -234,8 +234,9 @@ mod tests {
         );
         assert_eq!(done(person, &customers), 1);
         assert_eq!(done(person, "SELECT FROM tenancy.customers"), 1);
-        done(person, &format!("SELECT tenancy.remove_member('{person}')"));
-        assert_eq!(role_of(person), format!("admin of {}", w.b.id));
+        let leave = format!("SELECT tenancy.remove_member('{person}', '{}')", w.a.id);
+        done(person, &leave);
+        assert_eq!(role_of(person), "member of nothing");
         assert_eq!(refused(person, &switch(&w.a.id)), "42501");
     }
 
@@ -264,7 +265,7 @@ mod tests {
         assert_eq!(refused(heir, close), "42501", "while working elsewhere");
         done(heir, &format!("SELECT tenancy.switch_organization('{id}')"));
         done(heir, close);
-        assert_eq!(role_of(heir), format!("member of {}", w.a.id));
+        assert_eq!(role_of(heir), "member of nothing");
         assert_eq!(role_of(founder), "member of nothing");
     }
 

@@ -167,6 +167,10 @@ INSERT INTO app.organizations (id, name, slug) VALUES (test.id(12), 'Dock', 'doc
 INSERT INTO app.profiles (id, organization_id) VALUES (test.id(2), test.id(12));
 INSERT INTO spaces.spaces (id, slug, name) VALUES (test.id(12), 'dock', 'Dock');
 INSERT INTO spaces.space_members (space_id, profile_id) VALUES (test.id(12), test.id(2));
+INSERT INTO app.organizations (id, name, slug) VALUES (test.id(13), 'Gone', 'gone');
+INSERT INTO app.customers (organization_id, name, status) VALUES (test.id(13), 'Wilma', 'active');
+DELETE FROM app.organizations WHERE id = test.id(13);
+DELETE FROM app_private.closed_organizations;
 ALTER TABLE app.revenue DISABLE ROW LEVEL SECURITY;
 SELECT linkup.ingest_stripe_event('evt_1', 'charge.dispute.updated',
     '{"created": 1, "data": {"object": {"id": "dp_1", "charge": "ch_1", "status": "lost"}}}');

@@ -176,7 +176,7 @@ fn verify_counters(
 /// that `validate_rollups` or an upgrade has still to count, and those that may hold imported values.
 pub fn count_differences(parent: pg_sys::Oid, range: Option<&str>) -> usize {
     let mut count = 0;
-    let is_exact = |_: &_, rollup: &_| !repair::imports::may_hold_imports(rollup);
+    let is_exact = |_: &_, rollup: &_| !registry::may_hold_imports(rollup);
     inspect::each_counted_if(inspect::of_caller(Some(parent)), is_exact, |group| {
         let wrong = || query::value::<i64>(&group.count_wrong(range), &[]);
         count += with_settings(&group.recount_settings(range), wrong).unwrap_or(0) as usize;

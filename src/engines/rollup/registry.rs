@@ -7,10 +7,21 @@ use super::spec::{CHILD, Children, Rollup, Rollups};
 use crate::attachment::feature::TriggerArgument;
 use crate::attachment::{partitions, store, trigger};
 use crate::pg::catalog::constraints;
+use crate::pg::catalog::lookup::RelationName;
+use crate::state::module_tables;
 use pgrx::pg_sys::Oid;
 
 pub fn rollups_of(child: Oid) -> Rollups {
     store::read(child).unwrap_or_default()
+}
+
+/// Checks whether a value of the rollup can stand for a child row that was never inserted. Only a
+/// module's column can, because `create_rollup` has recounted the application's own.
+pub fn may_hold_imports(rollup: &Rollup) -> bool {
+    !rollup.protect
+        && rollup.kind.selects_one_row()
+        && RelationName::parse(&rollup.parent)
+            .is_some_and(|table| module_tables::columns(&table).contains(&rollup.column))
 }
 
 /// Stores `spec` in the existing triggers of `child` and of its partitions.

@@ -129,9 +129,10 @@ const DECIDING_COLUMNS: [(&str, &str); 8] = [
 
 /// The SECURITY DEFINER functions that column defaults and triggers call with the writer's
 /// privileges. Without EXECUTE on them, the application's own writes to its tables would fail.
-const WRITE_HELPERS: [&str; 8] = [
+const WRITE_HELPERS: [&str; 9] = [
     "current_organization_id",
     "current_user_id",
+    "default_organization_id",
     "may_read_space",
     "may_write_in",
     "require_not_banned",

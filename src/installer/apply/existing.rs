@@ -116,6 +116,12 @@ impl Existing<'_> {
             {
                 !self.creates_table_of(code)
             }
+            // An upgrade changes no stored value, even if it replaces these triggers.
+            StatementKind::Call if mentions(code, "advance_purchase_dates") => {
+                self.scope.is_upgrade
+                    || !self
+                        .repairs_table("revenue", |key| key.name.starts_with("maintain_counter"))
+            }
             // The call would replace the owner's own audit triggers until they are restored, and
             // meanwhile warn that the owner's exclusions have ended.
             StatementKind::Call

@@ -3,10 +3,9 @@
 -- logged with a forged X-Forwarded-For header, behind zero, one and two trusted proxies.
 SET search_path = founders;
 INSERT INTO auth.users (id) VALUES (test.id(1));
+SET community_core.checkin_days_back = -1;
 SELECT test.be(1);
-SELECT test.equal(total_checkins, 1, 'there is no limit by default') FROM record_checkin(current_date - 1000);
-SELECT test.be('none');
-ALTER DATABASE :"DBNAME" SET community_core.checkin_days_back = 1;
+SELECT test.equal(total_checkins, 1, 'a superuser can lift the limit') FROM record_checkin(current_date - 1000);
 
 -- A new session has not loaded the library, so PostgreSQL takes the member's SET for the moment.
 \connect

@@ -27,8 +27,7 @@ ALTER TABLE customers ENABLE TRIGGER zz_protect_rollups;
 SELECT community_core.run_maintenance_task($$SELECT * FROM community_core.verify_counters('tenancy.customers')$$);
 SELECT test.equal(levels, 'counter_drift error, counter_drift error, counter_drift warn, maintenance error') FROM levels;
 SELECT test.equal(detail, '2 faults') FROM findings WHERE check_name = 'maintenance';
-\set recipe `sed -n '/^SELECT community_core.create_sum/,/;$/p' "$TESTS/../docs/modules/tenancy.md"`
-:recipe
+SELECT community_core.create_rollup('customers', 'total_revenue', 'sum(amount)', 'revenue', '{customer_id}', '{id}');
 SELECT test.equal((sum(total_revenue), count(last_purchase_date))::text, '(0.00,3)', 'after the recount of the totals') FROM customers;
 ROLLBACK;
 

@@ -9,7 +9,7 @@ INSERT INTO profiles (id) VALUES (test.id(1)), (test.id(2));
 INSERT INTO organization_members (organization_id, user_id)
 VALUES (test.id(11), test.id(1)), (test.id(12), test.id(1)), (test.id(13), test.id(2)), (test.id(14), test.id(2));
 
--- The row lock stands for a removal that has reached its own membership, but not yet the person's next one.
+-- The row lock stands for a removal that has reached its membership, but not yet the profile.
 CALL test.race('SELECT FROM organization_members WHERE organization_id = test.id(11) FOR UPDATE',
                'SELECT tenancy.remove_member(test.id(1), test.id(12))', 'SELECT remove_member(test.id(1), test.id(11))');
 SELECT test.equal(error, NULL) FROM test.other;

@@ -7,19 +7,10 @@
 use super::inspect;
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::{self, Fix};
+use crate::engines::rollup::registry::may_hold_imports;
 use crate::engines::rollup::spec::Rollup;
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::quote_literal;
-use crate::state::module_tables;
-
-/// Checks whether a value of the rollup can stand for a child row that was never inserted. Only a
-/// module's column can, because `create_rollup` has recounted the application's own.
-pub fn may_hold_imports(rollup: &Rollup) -> bool {
-    !rollup.protect
-        && rollup.kind.selects_one_row()
-        && RelationName::parse(&rollup.parent)
-            .is_some_and(|table| module_tables::columns(&table).contains(&rollup.column))
-}
 
 /// Returns the current user's rollups that may hold imported values, each with its child table.
 pub fn rollups() -> Vec<(RelationName, Rollup)> {

@@ -126,7 +126,7 @@ pub fn recount_batch(parent: &str, columns: &[&str], position: Option<&str>) -> 
     inspect::each(
         inspect::of_caller(Some(find_table(parent)?)),
         |_, rollup| match columns {
-            [] => !super::imports::may_hold_imports(rollup),
+            [] => !crate::engines::rollup::registry::may_hold_imports(rollup),
             _ => columns.contains(&rollup.column.as_str()),
         },
         |group| {

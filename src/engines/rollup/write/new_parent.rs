@@ -12,7 +12,7 @@
 
 use super::child_triggers;
 use super::levels::{self, ApplyScope};
-use crate::engines::rollup::registry::{children_of, rollups_of};
+use crate::engines::rollup::registry::{children_of, may_hold_imports, rollups_of};
 use crate::engines::rollup::resolve::{
     empty_value, find_table, is_copy, is_partition, primary_key, referenced_index,
 };
@@ -77,6 +77,8 @@ struct RollupColumn {
     /// The value for a parent without children, such as 0 for a count. `None` means NULL.
     empty_value: Option<Datum>,
     is_protected: bool,
+    /// A new parent may bring its own value, such as an imported `last_purchase_date`.
+    accepts_import: bool,
 }
 
 impl Cacheable for ParentRollups {
@@ -244,6 +246,7 @@ impl ChildRollups {
                 empty_value: start
                     .map(|text| memory.within(|| column_value::parse(&text, &column))),
                 is_protected: rollup.protect,
+                accepts_import: may_hold_imports(rollup),
             }
         };
 
@@ -352,6 +355,7 @@ impl ChildRollups {
                     || self
                         .columns
                         .iter()
+                        .filter(|rollup| !rollup.accepts_import)
                         .any(|rollup| differs(rollup.column, rollup.empty_value))
                     || child_triggers::may_subtract(self.child, self.at_commit)
             }
