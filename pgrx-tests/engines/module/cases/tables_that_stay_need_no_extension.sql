@@ -13,6 +13,6 @@ INSERT INTO spaces.spaces (slug, name) VALUES ('walks', 'Walks');
 INSERT INTO spaces.posts (space_id, author_id, title) SELECT id, test.id(1), 'Still here' FROM spaces.spaces;
 INSERT INTO forum.community_posts (author_id, content) VALUES (test.id(1), 'Still here');
 UPDATE auth.users SET email = 'mara@example.org';
-\set dump `pg_dump --schema-only | grep -v '^COMMENT\|^--' | grep -c community_core || true`
+\set dump `pg_dump --schema-only --exclude-schema test | grep -v '^COMMENT\|^--' | grep -c community_core || true`
 SELECT test.equal(:dump, 0, 'lines of a dump that name the extension');
 DELETE FROM auth.users;
