@@ -44,7 +44,7 @@ SELECT test.be(2);
 SELECT tenancy.create_organization('First', 'first');
 SELECT tenancy.invite_member('adaq@example.org');
 SELECT id AS organization FROM tenancy.create_organization('Second', 'second') \gset
-SELECT tenancy.invite_member('adaq@example.org', 'admin') AS invitation \gset
+SELECT tenancy.invite_member('adaq@example.org', 'admin', :'organization') AS invitation \gset
 SELECT test.be(1);
 SELECT tenancy.accept_invitation(:'invitation');
 UPDATE tenancy.profiles SET full_name = own('colleague') WHERE id = auth.uid();
