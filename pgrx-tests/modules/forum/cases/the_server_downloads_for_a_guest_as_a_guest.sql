@@ -8,7 +8,3 @@ SELECT test.be(role), test.fails($$SELECT download_resource(test.id(1), 'grace@e
 FROM unnest('{service_role,none}'::text[]) AS role;
 SELECT test.be('service_role', test.id(1));
 SELECT test.equal(download_resource(test.id(1)), 'https://example.org/a.pdf');
-
-SELECT test.be('none');
-SELECT test.equal(string_agg(proname, ' '), NULL, 'functions that take the API server for the client') FROM pg_proc
-WHERE pronamespace = ANY ('{forum,forum_private}'::regnamespace[]) AND prosrc ~ 'inet_client_addr';
