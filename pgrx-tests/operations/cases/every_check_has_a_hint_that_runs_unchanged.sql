@@ -139,8 +139,7 @@ CREATE FUNCTION app.touch() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT 
 CREATE TRIGGER touch BEFORE INSERT OR UPDATE ON app.profiles FOR EACH ROW EXECUTE FUNCTION app.touch();
 CREATE SCHEMA spaces;
 CREATE TABLE spaces.spaces (id uuid PRIMARY KEY);
-ALTER TABLE spaces.spaces ENABLE ROW LEVEL SECURITY;
-CREATE POLICY everything ON spaces.spaces USING (true);
+GRANT SELECT ON spaces.spaces TO anon;
 SELECT install_module('spaces');
 \ir ../../modules/spaces/money/payer.sql
 SELECT test.pledge(), enqueue_payout('march', test.id(900), 70, 'EUR', now() - interval '90 days');
