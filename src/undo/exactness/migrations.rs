@@ -8,12 +8,15 @@
 //! task would belong to whichever member has the user's id. The log does not record foreign keys,
 //! but the catalog shows which transaction created each one.
 
+use crate::attachment::table::Table;
 use crate::engines::audit::scope::ListedTable;
 use crate::engines::audit::{OpenLog, Operation, table_name};
 use crate::error::undo as errors;
 use crate::pg::catalog::quote_ident;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Snapshot};
+use crate::text::generic_key;
+use crate::text::table_name::spells_table;
 use crate::undo::model::findings::Findings;
 use crate::undo::model::foreign_key::{TargetForeignKey, new_parent};
 use crate::undo::model::plan::UndoPlan;
@@ -101,7 +104,8 @@ impl Migrations {
     }
 
     /// Checks whether the key was created after the undone transaction, unless it was evidently only
-    /// created again: its parent table is older, and other rows have kept their references.
+    /// created again: its parent table is older, and other rows have kept their references or the
+    /// column is named after that table.
     fn may_have_other_parent(&mut self, key: &TargetForeignKey, own: &TableWrites) -> bool {
         let oid = key.constraint.oid;
         let read = || {
@@ -140,10 +144,17 @@ impl Migrations {
         let search = || {
             let is_rewritten =
                 |name: &String| entries::has_backfill(log, table, name, target.first_change);
-            !has_reference(target, key) || key.child_columns.iter().any(is_rewritten)
+            let is_plausible = is_named_after_parent(key) || has_reference(target, key);
+            !is_plausible || key.child_columns.iter().any(is_rewritten)
         };
         is_parent_newer || *self.has_other_parent.entry(oid).or_insert_with(search)
     }
+}
+
+fn is_named_after_parent(key: &TargetForeignKey) -> bool {
+    let stem = generic_key::stem(&key.child_columns[0]);
+    stem.zip(Table::of(key.constraint.referenced))
+        .is_some_and(|(stem, parent)| spells_table(&stem.concat(), &parent.name.relation))
 }
 
 fn has_reference(target: &UndoTarget, key: &TargetForeignKey) -> bool {
