@@ -43,7 +43,7 @@ sql -c '\timing on' -c 'DELETE FROM undone.accounts' \
 peak="SELECT sum(line[2]::bigint * CASE line[1] WHEN 'VmHWM' THEN 1024 ELSE -1024 END)
       FROM regexp_matches(pg_read_file('/proc/self/status'), '(VmHWM|RssFile|RssShmem):\s*(\d+)', 'g') line"
 sql -c "CREATE SCHEMA wide; CREATE TABLE wide.contacts (id int PRIMARY KEY $(printf ", field_%d text DEFAULT 'some short text'" {0..24}))" \
-    -c "INSERT INTO wide.contacts SELECT generate_series(1, $((rows * 5)))" -c "SELECT FROM community_core.audit_changes('wide.contacts')" \
+    -c "INSERT INTO wide.contacts SELECT generate_series(1, $((rows * 5)))" -c "SELECT FROM community_core.audit_changes('wide.contacts', erasable => false)" \
     -c 'DELETE FROM wide.contacts'
 mapfile -t memory < <(sql -c "$peak" -c "SELECT count(*) FROM community_core.undo_transaction('wide.contacts', '1')" -c "$peak")
 [ "${memory[1]}" = $((rows * 5)) ]

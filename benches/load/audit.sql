@@ -19,7 +19,7 @@ BEGIN
         SELECT %2$s AS id, ''customer '' || i AS name, 0::bigint AS cents FROM generate_series(1, %3$s::bigint) AS i;
         ALTER TABLE %1$I.accounts ADD PRIMARY KEY (id); ANALYZE %1$I.accounts', schema, key, rows);
     IF schema <> 'plain' THEN
-        PERFORM community_core.audit_changes(format('%I.accounts', schema)::regclass);
+        PERFORM community_core.audit_changes(format('%I.accounts', schema)::regclass, erasable => false);
     END IF;
 END $$;
 
@@ -69,7 +69,7 @@ CREATE PROCEDURE make_mapped_rivals(rows bigint) LANGUAGE plpgsql AS $$
 BEGIN
     CALL make_shaped_rivals(rows, 'wide');
     PERFORM community_core.set_option('laned.accounts', 'record', 'rows');
-    PERFORM community_core.audit_changes('laned.accounts', 'laned.audit_log', mapping => '{
+    PERFORM community_core.audit_changes('laned.accounts', 'laned.audit_log', erasable => false, mapping => '{
         "transaction_id": "transaction", "table_schema": "schema", "table_name": "table", "operation": "operation",
         "record_id": "key", "old_record_id": "old.key", "actor_id": "user", "role": "role", "context": "context",
         "old_data": "old.changed", "new_data": "new.changed"}');

@@ -6,7 +6,7 @@ CREATE EXTENSION community_core;
 \set schema ours
 \ir everyday_tables.sql
 RESET search_path;
-SELECT community_core.audit_changes('ours.accounts');
+SELECT community_core.audit_changes('ours.accounts', erasable => false);
 CREATE TABLE plain.audit_log (LIKE ours.audit_log INCLUDING ALL);
 DROP INDEX plain.audit_log_hashtext_id_idx, plain.audit_log_table_name_id_idx;
 CREATE FUNCTION plain.note() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$ BEGIN

@@ -8,7 +8,7 @@ CREATE TABLE shop.customers (id int PRIMARY KEY, name text, plan text, password_
 CREATE TABLE shop.history (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, user_id uuid, operation text, table_name text,
                            record_id text, old_data jsonb, new_data jsonb, created_at timestamptz DEFAULT now());
 SELECT community_core.create_audit_log('shop.history', erasable => '{user_id,old_data,new_data}');
-SELECT community_core.audit_changes('shop.customers', 'shop.history', exclude => '{password_hash}');
+SELECT community_core.audit_changes('shop.customers', 'shop.history', exclude => '{password_hash}', erasable => false);
 SELECT community_core.protect_columns('shop.customers', server => '{created_at}');
 INSERT INTO shop.customers VALUES (1, 'Ada', 'free', 'secret'), (2, 'Ben', 'free', 'secret');
 ALTER TABLE shop.history ADD COLUMN channel text DEFAULT 'web';

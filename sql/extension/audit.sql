@@ -11,12 +11,14 @@ Your own row triggers, defaults and constraints on the log's `_seal` and `_head`
 A trigger that a transaction creates after its last entry may not fire until the next transaction.
 
 Arguments:
-- log: An ordinary table owned by the caller, with a primary key of one uuid, integer or text column.
+- log: An ordinary table owned by the caller, with a primary key of one uuid, integer or text column. A `timestamptz`
+  column that defaults to `now()` must keep microseconds.
 - chain_by: Columns of type uuid, integer or text. Each combination of their values gets its own hash chain. NULL keeps the
   current setting, which is a single chain for a new log.
 - erasable: Nullable columns that `erase_audit_subject` may clear. A uuid column in this list identifies a person, and the
   columns listed after it belong to that person. A text or integer column identifies a person only if it comes first.
-  `column.key` refers to the ids under a key of a JSON column. NULL keeps the current list.
+  `column.key` refers to the ids under a key of a JSON column. NULL keeps the current list. No such column may be generated,
+  or feed a generated column.
 
 Errors:
 - 22004: `log` is NULL.
@@ -39,7 +41,7 @@ $$Checks a log for tampering. Returns one row for each verification failure (fau
 It needs no transaction id, so it can run on a standby.
 
 Arguments:
-- log: A log that the caller owns or audits. NULL means all of them, with a warning for each other log.
+- log: A log that the caller owns or audits. NULL means every log, with the fault `unreadable` for each other one.
 - chain: The name of one chain, including its parallel lanes. NULL means every chain.
 - checkpoint: A string that `audit_checkpoint` returned earlier. A chain that does not extend it is reported.
 
@@ -61,13 +63,13 @@ $$Returns a checkpoint: a digest of each hash chain, which you can later pass to
 Store it where the database's administrators cannot change it.
 
 Arguments:
-- log: A log that the caller owns or audits. NULL means all of them, with a warning for each other log.
+- log: A log that the caller owns or audits. NULL means every log of the database.
 
 Returns: One line of JSON for each chain and lane, with log, chain, size, hash and date, and the options `keep` and
 `hold` if they are set.
 
 Errors:
-- 42501: The caller does not own the table.
+- 42501: The caller neither owns nor audits one of the logs.
 - 55000: The table is not an audit log.
 
 Example:
@@ -80,13 +82,13 @@ $$Erases a person's id, and the log columns that belong to it, from every audit 
 
 It does not erase the logged values of the rows that the person changed; use `erase_audit_record` for those. Other
 people's data is retained too. The erasure is recorded in the hash chain, so the log still passes
-verification. A log that cannot be written to, or that belongs to another role, raises a warning. If the call
+verification. A log that cannot be written to, or that belongs to another role, is skipped. If the call
 can therefore erase nothing, it fails, except in a trigger. It also covers the later entries of its transaction.
 
 Arguments:
 - person: The person's id. NULL erases nothing.
 
-Returns: Each log that had entries about the person, and their number.
+Returns: Each log that had entries about the person, and their number. Each skipped log is listed with NULL.
 
 Errors:
 - 42501: Logs with erasable columns exist, and the caller owns none of them.
@@ -200,7 +202,7 @@ Arguments:
 - actor: The id that the entries have as their actor, as text. If a person has a separate login, it is the login's id.
 - log: A log owned by the caller. NULL means all of them.
 
-Returns: Each log that had entries about the person, and their number.
+Returns: Each log that had entries about the person, and their number. Each skipped log is listed with NULL.
 
 Errors:
 - 22004: `actor` is NULL.

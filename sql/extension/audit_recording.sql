@@ -7,7 +7,9 @@ For an application's tables, call `audit_tables`, which has better defaults. Use
 or to change the settings of one table's audit triggers (its recording).
 
 Entries are written with the privileges of the table's owner. An UPDATE that changes only excluded columns is not logged.
-A value larger than 1,000,000 bytes is logged as its SHA-256 hash and its length. Virtual columns are not logged.
+A value larger than 1,000,000 bytes, or with more than 32 MB of JSON text or 1,000 levels, is logged as its SHA-256 hash and
+its length. Virtual columns are not logged. Columns that look like secrets are excluded, also those that a migration adds,
+until the log's option `accepted` lists them and the call is repeated.
 
 Calling it again with `log` replaces `mapping` and `exclude`. Without `log`, an empty `mapping` or `exclude` leaves that
 setting unchanged. Removing an exclusion raises a warning. Adding one also does if the table has entries, because they
@@ -15,26 +17,26 @@ retain the column's values. After `stop_audit_changes`, this call does not resto
 
 Arguments:
 - target: A table owned by the caller. Its owner needs INSERT on the log. Its partitions are audited too.
-  For a partition or an inheritance child, the call warns that writes through its parent are not logged.
+  The parent of a partition or an inheritance child must be audited first.
 - log: A log made by `create_audit_log`. NULL means the table's current log, or else `audit_log` in its schema, which is
   created if it is missing. The setting `community_core.side_schema` specifies another schema for a new log.
 - mapping: An object that maps log columns to their contents: `operation`, `table`, `schema`, `old`, `new`, `old.changed`,
   `new.changed`, `user`, `role`, `key`, `old.key`, `transaction`, `context`, `row.<column>` or `default.<text>`. NULL or
   `{}` chooses each column's contents by its name. Any other mapping must list every column to fill.
 - exclude: Columns to exclude from the log.
-- erasable: Lets `erase_audit_record` erase the entries of one row. NULL keeps the current setting, initially false.
-  An entry that was written without it can never be erased. If the table contains rows of declared people, this call and
-  `status()` warn until you pass true or false.
+- erasable: Lets `erase_audit_record` erase the entries of one row. An entry that was written without it can never be erased.
+  NULL keeps the current setting. For a new recording, it means true if the table's key and the log allow that.
 
 Errors:
 - 22004: `target` or `exclude` is NULL.
-- 22023: The mapping is invalid, or the table is an audit log or one of its internal tables.
+- 22023: The mapping is invalid, or the table is an audit log or one of its internal tables. Its parent is not audited, its
+  primary key looks like a secret, or it has rows of declared people that could never be erased and `erasable` is NULL.
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
 - 55000: The table is not an audit log.
 
 Example:
-SELECT community_core.audit_changes('accounts', exclude => '{password_hash}');
+SELECT community_core.audit_changes('accounts');
 INSERT INTO accounts VALUES (1, 'ada', 'secret');
 SELECT operation, new_data FROM audit_log WHERE table_name = 'accounts';
 $$;
@@ -76,7 +78,7 @@ Returns: One row for each change. A column that the log does not record is NULL.
 Errors:
 - 22004: `target` or `key` is NULL.
 - 22023: The table is a partition or is not audited, or the key is invalid.
-- 42501: The caller lacks SELECT on the log.
+- 42501: The caller lacks SELECT on the log, or row-level security limits the caller on the table but not on the log.
 
 Example:
 SELECT operation, changed_columns, new_data FROM community_core.audit_history('customers', '42');
@@ -85,12 +87,11 @@ $$;
 COMMENT ON FUNCTION audit_row_at(regclass, text, timestamptz, regclass) IS
 $$Returns the recorded columns of a row as they were at a given time.
 
-It warns if unaudited changes (a gap) may have occurred between that time and the entry that it uses, or if entries that
-it needs may have been pruned.
+It computes the row forwards from its earlier entries, or backwards from the later ones and the current row. It reads the
+current row only if the caller may select it.
 
-The result has the columns that existed at that time. A column that appears in no entry is read from the current row,
-provided that the caller can read all rows of the table and the log. If that is not possible either, as after a TRUNCATE or
-for a column that has since been dropped, the column is omitted with a warning.
+The result has the columns that existed at that time. A column whose value is known from neither side, such as one that
+has since been dropped, is omitted with a warning.
 
 Arguments:
 - target: An audited table with a primary key.
@@ -99,14 +100,16 @@ Arguments:
   its `version_at` from `audit_feed` to get the row afterwards.
 - log: The log. It is required only if the table is no longer audited.
 
-Returns: The row, or NULL if it did not exist then, was erased, or has no entry that the caller may read. NULL if `key` is NULL.
+Returns: The row, or NULL if it did not exist then or was erased. Also NULL if `key` is NULL, or if the log's policies show
+the caller no entry of a row that the caller cannot select either.
 
 Errors:
 - 22004: `target` or `at` is NULL.
 - 22023: The table is a partition or is not audited, or the key is invalid.
-- 42501: The caller lacks SELECT on the log, or row-level security hides some of the row's entries.
-- 55000: The entries contain only changed columns, and neither a complete entry nor the current row supplies the others.
-  Or a transaction changed a value and changed it back, and a TRUNCATE has removed the row that showed the order.
+- 42501: The caller lacks SELECT on the log, or row-level security hides some of the row's entries, or it limits the caller
+  on the table but not on the log.
+- 55000: The row is not certain. Unaudited changes (a gap), a conversion, a TRUNCATE or pruning lie on both sides of the time,
+  the caller may not select the current row, or nothing shows the order of one transaction's changes.
 
 Example:
 SELECT community_core.audit_row_at('customers', '42', now());
@@ -164,6 +167,7 @@ $$;
 COMMENT ON FUNCTION erase_audit_record(regclass, text, regclass) IS
 $$Erases the values of one row from its entries, and records the erasure in the hash chain.
 
+It also erases the row's entries under its former keys, but not those of other rows that had such a key.
 The key, time and actor are retained. The commit also erases the entries that the transaction writes about the row after
 the call, but not those of a new row with the same key. Delete or overwrite the row by then, because a later transaction
 would log its values again.
@@ -171,11 +175,10 @@ would log its values again.
 Arguments:
 - target: An audited table with a primary key.
 - key: The row's primary key as text, or a JSON array for a composite key.
-- log: One log to erase from. NULL means the table's log and those that it used before, with a warning for any that
-  another role owns.
+- log: One log to erase from. NULL means the table's log and those that it used before.
 
 Returns: The number of entries that were `erased`, and of those `kept` because they were written without the option
-`erasable` of `audit_changes`.
+`erasable` of `audit_changes`. `kept` is NULL if the call skipped a log of another role.
 
 Errors:
 - 22004: A required argument is NULL.

@@ -12,7 +12,7 @@ and other owners. It also skips partitions, inheritance children, unlogged table
 that appear to store secrets. The last applies if the primary key's name suggests a secret, or if the table's name ends in
 session, token, credential, authenticator or confirmation, or a plural of these. If you list a table without a primary
 key, it is audited, but its entries are not erasable. A table that Citus manages is skipped even if you list it. A listed
-table that appears to store secrets is audited too, and its note says so.
+table that appears to store secrets is audited too, but a secret primary key must be in the log's option `accepted`.
 
 Repeat the call after each migration. It audits new tables, and excludes new rollups and secrets. A table that is already
 audited keeps its log and all other settings, including any columns that you included with `audit_changes`. If nothing has
@@ -38,13 +38,13 @@ Arguments:
 Returns: One row for each table, ordered by name: the qualified `table_name`, whether it is `recorded`, its `log`, and its
 `excluded` columns. The `note` says why it was skipped, or what an undo or an erasure cannot do for it. It also reports a
 foreign key to a table that uses another log, and a name that suggests a cache or a `verification` table. A table whose
-log is missing is not `recorded`. The note reports that, and each column of the log that listing the table would fill.
+log is missing, or that has an unaudited parent or inheritance child, is not `recorded`. The note reports that, and each column of the log that listing the table would fill.
 
 Errors:
 - 22004: `skip` or `exclude` is NULL, or an array contains NULL.
 - 22023: A table is in both `tables` and `skip`, or an exclusion refers to a table that the call does not cover. A partition
   would have different settings from its table. The schema's tables use several logs, or the log cannot erase records.
-  A listed table is an audit log.
+  A listed table is an audit log, has a parent that is not audited, or has a primary key that looks like a secret.
 - 3F000: The schema does not exist.
 - 42501: The caller does not own a named table, or may not create the log's schema.
 - 42622: The name `<schema>_audit` is too long.
@@ -76,7 +76,8 @@ A log whose primary key is not a number is ordered by its timestamp column. It n
 column, and entries without a timestamp are omitted.
 
 Arguments:
-- target: An audited table, or a log. A log also lists the tables that were dropped or are no longer audited.
+- target: An audited table, or a log. A log also lists the tables that were dropped or are no longer audited. It omits
+  those on which row-level security limits the caller, unless the log has policies or accepts the caller.
 - key: A row's primary key as text, or a JSON array for a composite key. It needs a table as `target`.
 - actor, context, transaction_id: Return only entries with exactly this value. An actor's uuid may be in upper case. An
   empty string raises a warning; pass NULL to disable the filter.

@@ -1,9 +1,8 @@
 //! Finds *suspects*: columns such as `api_token` that may contain secrets. Auditing and the
 //! personal data export copy whole rows, and would copy those values too.
 //!
-//! A call such as `audit_changes()` *accepts* the suspects that it does not exclude, by listing
-//! them in the trigger argument. If a migration adds another suspect, `status()` reports it until
-//! the call is repeated.
+//! A trigger argument lists the suspects that are *accepted*, which are copied on purpose.
+//! `status()` reports any other suspect that is copied.
 
 use super::cause::{Cause, ExposedSecret};
 use super::feature::Engine;

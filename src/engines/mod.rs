@@ -23,8 +23,9 @@ use crate::attachment::feature::{Engine, FeatureSpec};
 use crate::attachment::listing::{self, ListedAttachment};
 use crate::attachment::table::Table;
 use crate::attachment::{lost_rules, stored_rules};
-use crate::error::required;
+use crate::error::{self, required};
 use crate::pg::arguments::{Appended, Document, Regclass, Texts};
+use crate::pg::catalog;
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::query::Snapshot;
 use audit::recording::leaks;
@@ -124,8 +125,22 @@ fn audit_changes(
         erasable: erasable.0,
         planned: None,
     };
-    setup::attach(target.oid, request, &leaks::rollup_test(&all()));
-    setup::warn_of_choices(&target);
+    catalog::require_own_table(target.oid);
+    setup::require_audited_parent(&target, &request.exclude, request.log, &[]);
+    let permanent_call = request.permanent_call(&target);
+
+    let obstacle = setup::attach(target.oid, request, &leaks::rollup_test(&all()));
+    if let Some(reason) = obstacle
+        && person::questions::unerasable::is_unerasable(target.oid)
+    {
+        let name = target.name.to_string();
+        error::raise(error::audit::unerasable_recording(
+            &name,
+            &reason,
+            &permanent_call,
+        ));
+    }
+    setup::warn_of_missing_key(&target);
     person::questions::unerasable::warn_of_table(target.oid);
 }
 
@@ -155,15 +170,11 @@ fn audit_tables(
         log: log.map(Regclass::oid),
     };
     let reports = audit::tables::record(&request, &all());
-    TableIterator::new(reports.into_iter().map(|one| {
-        (
-            one.table,
-            one.log.is_some(),
-            one.log,
-            one.excluded,
-            one.note,
-        )
-    }))
+    TableIterator::new(
+        reports
+            .into_iter()
+            .map(|one| (one.table, one.is_recorded, one.log, one.excluded, one.note)),
+    )
 }
 
 #[pg_extern]

@@ -99,7 +99,13 @@ errors! {
         "Chain by columns of type uuid, smallint, integer, bigint, text or varchar.";
     not_erasable(table: &str, column: &str, reason: &str) ERRCODE_INVALID_TABLE_DEFINITION,
         "column {column} of {table} cannot be erasable because it {reason}",
-        "List nullable columns other than the primary key and those of chain_by.";
+        "List nullable columns other than the primary key, those of chain_by, and generated columns with their inputs.";
+    imprecise_time(table: &str, column: &str) ERRCODE_INVALID_TABLE_DEFINITION,
+        "column {column} of {table} cannot hold the time of each entry, because it has fewer than 6 fractional digits",
+        "ALTER TABLE {table} ALTER {column} TYPE timestamptz";
+    time_widened(log: &str, column: &str) ERRCODE_SUCCESSFUL_COMPLETION,
+        "column {column} of audit log {log} now has the type timestamptz, so that a restore keeps its microseconds",
+        "Remove the precision from the column's definition in your schema tool.";
     other_definition(table: &str, argument: &str, before: &str, given: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot change {argument} of audit log {table} from {before} to {given}",
         "Omit {argument} to keep it, or start a new log.";
@@ -110,7 +116,7 @@ errors! {
         "table {table} of audit log {log} does not exist",
         "Call community_core.create_audit_log({log}) again." quoting log;
     large_image(most: u32) ERRCODE_PROGRAM_LIMIT_EXCEEDED,
-        "the recorded values of a row exceed the {most} bytes that jsonb can hold",
+        "the recorded values of a row exceed the {most} bytes that an entry can hold",
         "Call community_core.audit_changes with its largest columns and all those already excluded in exclude.";
     altered_side_table(table: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot write to table {table}: {reason}",
@@ -121,8 +127,8 @@ errors! {
     not_in_checkpoint(log: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "the checkpoint has no line about audit log {log}",
         "Pass a text that community_core.audit_checkpoint returned for this log.";
-    log_left_out(log: &str, owner: &str, work: &str) ERRCODE_WARNING,
-        "audit log {log} was left out of the {work}, because it belongs to role {owner}",
+    log_left_out(log: &str, owner: &str) ERRCODE_WARNING,
+        "audit log {log} was left out of the erasure, because it belongs to role {owner}",
         "Run the call as {owner}.";
     no_own_log(log: &str, owner: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "must be owner of table {log}",
@@ -130,9 +136,12 @@ errors! {
     erasure_failed(log: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "could not erase the person from audit log {log}: {reason}",
         "Correct that cause, and repeat the call.";
-    log_not_audited(log: &str, owner: &str, work: &str) ERRCODE_WARNING,
-        "audit log {log} was left out of the {work}, because it belongs to role {owner}",
-        "Ask {owner} to set the log's option auditor to your role.";
+    log_not_erased(log: &str, reason: &str) ERRCODE_WARNING,
+        "audit log {log} still names a person who was erased: {reason}",
+        "Correct that cause, and call community_core.erase_audit_actor for the person.";
+    log_not_audited(log: &str, owner: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
+        "audit log {log} belongs to role {owner}, and the current role is not its auditor",
+        "Pass one log, or ask {owner} to set this log's option auditor to your role.";
     empty_note() ERRCODE_INVALID_PARAMETER_VALUE,
         "argument \"note\" must have 1 to 10,000 bytes of text",
         "Say in a few sentences what happened.";
@@ -172,36 +181,33 @@ errors! {
     unknown_past(table: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "the rows of {table} at that time are unknown: {reason}",
         "Ask for a later time, or list the changes of one row with community_core.audit_history.";
-    doubtful_past(table: &str, reason: &str) ERRCODE_WARNING,
-        "the row of {table} may have had other values at that time: {reason}",
-        "Compare the live rows with their entries by community_core.verify_recording({table})." quoting table;
-    cut_past(table: &str, reason: &str) ERRCODE_WARNING,
-        "entries about this row of {table} may be gone: {reason}",
-        "Read a later time with community_core.audit_table_at, and an earlier one in an export from before the log was pruned.";
     partial_past(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "the log has only some columns of this row of {table}, and the live row cannot supply the others",
-        "Ask for a time after the last gap or pruning, as a role that may read all rows of {table} and of its log.";
+        "Ask for a time after the last gap or pruning, as a role that may select this row from {table}.";
     dropped_past(table: &str, column: &str) ERRCODE_WARNING,
         "column \"{column}\" of {table} is left out, because it was dropped or excluded later",
         "Read its logged values with community_core.audit_row_at.";
     unlogged_past(table: &str, column: &str) ERRCODE_WARNING,
         "column \"{column}\" of {table} is left out, because no entry has its value at that time, and the current row cannot supply it",
-        "Ask as a role that may read all rows of {table} and of its log. After a TRUNCATE or a gap, the value is lost.";
+        "Ask as a role that may select this row from {table}. After a TRUNCATE or a gap, the value is lost.";
     erased_past(table: &str, rows: i64) ERRCODE_WARNING,
         "{rows} rows of {table} are left out, because their past values were erased",
         "community_core.audit_history still lists when they were changed.";
     filtered_rows(table: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "row security hides rows of {table} from the current role",
         "Run the call as the owner, or as a role with BYPASSRLS.";
+    bypassed_policy(table: &str, log: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
+        "row-level security limits the current role on {table}, but audit log {log} would show it the entries of all rows",
+        "ALTER TABLE {log} ENABLE ROW LEVEL SECURITY /* Then add a policy for this role. If it may read all entries, list it in the log's option accepted instead. */";
     unreadable_table(table: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "permission denied for table {table}",
         "Run the call as a role with SELECT on {table}.";
-    recorded_secret(table: &str, column: &str) ERRCODE_WARNING,
-        "column \"{column}\" of {table} looks like a secret, and its values reach the audit log for good",
-        "To keep it out, call community_core.audit_changes with it and all columns already excluded in exclude.";
-    recorded_secret_key(table: &str, column: &str) ERRCODE_WARNING,
-        "column \"{column}\" of {table} looks like a secret, and its values reach the audit log for good",
-        "A column of the primary key cannot be left out. To keep it out of the log, call community_core.stop_audit_changes({table})." quoting table;
+    secret_excluded(table: &str, column: &str) ERRCODE_SUCCESSFUL_COMPLETION,
+        "column \"{column}\" of {table} looks like a secret, and is excluded from the audit log",
+        "To log it, list it in the log's option accepted, and call community_core.audit_changes({table})." quoting table;
+    secret_key(table: &str, column: &str, acceptance: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "cannot audit {table}: column \"{column}\" looks like a secret, and its entries would need it as their key or for their mapping",
+        "{acceptance} /* This lets the log keep these values for good. Then repeat your statement. */";
     wrong_mapping(reason: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "the mapping is invalid: {reason}",
         "Map columns of the log to operation, table, schema, old, new, old.changed, new.changed, user, role, key, old.key, transaction, context or row.<column>.";
@@ -214,9 +220,12 @@ errors! {
     audited_log(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "cannot audit {table}, because it belongs to an audit log, and the copies of its entries could not be erased",
         "Pass one of your own tables as the table to audit. community_core.verify_audit detects changes to a log.";
-    bypassed_by_parent(table: &str, parent: &str, call: &str) ERRCODE_WARNING,
-        "writes to {table} through its parent table {parent} are not logged",
-        "Audit the parent with community_core.{call}.";
+    bypassed_by_parent(table: &str, parent: &str, calls: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "cannot audit {table} without its parent table {parent}, because writes through the parent would not be logged",
+        "{calls}";
+    unerasable_recording(table: &str, reason: &str, call: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "cannot audit {table}: it has people's rows, and these could never be erased from the log, because {reason}",
+        "SELECT community_core.{call} /* This keeps all entries on purpose. */";
     empty_checkpoint() ERRCODE_INVALID_PARAMETER_VALUE,
         "the checkpoint is empty, so nothing can be compared with it",
         "Pass the text that community_core.audit_checkpoint returned.";
@@ -267,7 +276,7 @@ errors! {
         "Call community_core.audit_changes again with the current names in exclude.";
     records_not_erasable(log: &str, reason: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "records cannot be erased from audit log {log} because {reason}",
-        "Give the table a primary key, and use a log that has a column record_id and lists old_data and new_data in erasable.";
+        "Give the table a primary key, and use a log that has a column record_id and lists old_data and new_data in erasable. To keep all entries, pass erasable => false.";
     undated(log: &str, column: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "an entry of audit log {log} has no time, and two columns of its table have had the name \"{column}\"",
         "Read the entry in the log, and restore its values with an UPDATE.";

@@ -17,7 +17,7 @@ use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::rollback;
 use crate::pg::{rollup_write, writer};
 use pgrx::PgSqlErrorCode::{ERRCODE_INTERNAL_ERROR, ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE};
-use pgrx::pg_sys::CommandTag::{CMDTAG_INSERT, CMDTAG_MERGE};
+use pgrx::pg_sys::CommandTag::{CMDTAG_DELETE, CMDTAG_TRUNCATE_TABLE, CMDTAG_UPDATE};
 use pgrx::pg_sys::{self, Oid};
 use pgrx::{IntoDatum, PgRelation, PgTrigger, PgTryBuilder, direct_function_call};
 use std::cell::Cell;
@@ -52,15 +52,20 @@ pub fn start_keeping() {
     IS_KEEPING.set(true);
 }
 
-/// Calls [`start_keeping`] if an INSERT has fired the trigger, or a statement of another trigger,
-/// which may belong to an INSERT into a table without features.
+/// Calls [`start_keeping`], unless the client's own command is an UPDATE, DELETE or TRUNCATE. Even
+/// then, an INSERT may have fired the trigger, or a statement of another trigger.
 pub fn note_write(trigger: &PgTrigger) {
-    // An upsert and a MERGE fire the triggers of UPDATE before those of INSERT, so look at the
-    // client's command too.
     // SAFETY: PortalRun sets `ActivePortal` while that portal runs, and restores it afterwards.
-    let command = unsafe { pg_sys::ActivePortal.as_ref() }.map(|portal| portal.commandTag);
+    let portal = unsafe { pg_sys::ActivePortal.as_ref() };
+    // A pinned portal is not the client's, but that of a loop in PL/pgSQL.
+    let command = portal
+        .filter(|one| !one.portalPinned)
+        .map(|one| one.commandTag);
     if trigger.event().fired_by_insert()
-        || matches!(command, Some(CMDTAG_INSERT | CMDTAG_MERGE))
+        || !matches!(
+            command,
+            Some(CMDTAG_UPDATE | CMDTAG_DELETE | CMDTAG_TRUNCATE_TABLE)
+        )
         || writer::trigger_depth() > 1 && !rollup_write::is_rollup_write()
     {
         start_keeping();

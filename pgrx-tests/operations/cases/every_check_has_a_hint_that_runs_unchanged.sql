@@ -24,10 +24,12 @@ INSERT INTO community_state.setting VALUES ('community_core.new_days', 'another 
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE notes (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users ON DELETE CASCADE, score int, made_at timestamptz);
 CREATE TABLE pins (id int PRIMARY KEY, note_id int REFERENCES notes ON DELETE CASCADE, made_at timestamptz);
-CREATE TABLE drafts (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users ON DELETE CASCADE);
+CREATE TABLE drafts (id int, user_id int NOT NULL REFERENCES users ON DELETE CASCADE);
 CREATE TABLE letters (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users ON DELETE CASCADE);
 SELECT audit_changes(name, erasable => true) FROM unnest('{users,notes,letters}'::regclass[]) AS name;
-SELECT audit_changes('drafts'), protect_columns('notes', maintained => '{score}') FROM declare_people('users') LIMIT 1;
+SELECT audit_changes('drafts');
+ALTER TABLE drafts ADD PRIMARY KEY (id);
+SELECT protect_columns('notes', maintained => '{score}') FROM declare_people('users') LIMIT 1;
 SELECT declare_rows('pins', 'note_id', 'no');
 ALTER TABLE pins ADD updated_by int REFERENCES users;
 INSERT INTO users VALUES (1);
@@ -64,11 +66,11 @@ SELECT create_benchmark('pay', 'TABLE salaries', minimum => 0, maximum => 100);
 SELECT test.equal((TABLE test.remaining), NULL);
 
 -- Faults that need a decision.
-ALTER TABLE shop.orders ADD illness_new text, ADD remark text;
+ALTER TABLE shop.orders ADD diagnosis text, ADD remark text;
 INSERT INTO shop.orders VALUES (1, 1, 'hush', 'hush', '$2b$12$' || repeat('a', 53));
 BEGIN;
 ALTER TABLE shop.orders DROP illness;
-ALTER TABLE shop.orders RENAME illness_new TO illness;
+ALTER TABLE shop.orders RENAME diagnosis TO illness;
 COMMIT;
 ALTER TABLE shop.carts ADD api_token text, ADD buyer_id int REFERENCES users, ENABLE ROW LEVEL SECURITY;
 GRANT USAGE ON SCHEMA shop, shop_audit TO :examiner;

@@ -5,7 +5,12 @@ CREATE TABLE shops (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users, d
 SELECT audit_tables();
 SELECT declare_people('users');
 SELECT declare_personal_data('shops', 'user_id', exclude => '{diary}');
+-- A migration that the extension follows would exclude both columns.
+RESET SESSION AUTHORIZATION;
+SET community_core.follow_ddl = off;
 ALTER TABLE shops ADD api_token text, ADD password text;
+RESET community_core.follow_ddl;
+SET SESSION AUTHORIZATION :"owner";
 SELECT hint FROM test.warnings \gexec
 SELECT test.equal(count(*), 2, 'the unchanged hints decide nothing') FROM test.warnings;
 

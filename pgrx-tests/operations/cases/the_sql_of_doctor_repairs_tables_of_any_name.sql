@@ -21,7 +21,7 @@ SELECT test.equal(test.report(), 'No problems found.');
 
 -- No name ends the comment around a choice, and each choice still means its table.
 SELECT audit_changes(quote_ident(name)) FROM test.names;
-SELECT format('ALTER TABLE %I ADD api_token text', name) FROM test.names \gexec
+SELECT format('ALTER TABLE %I ADD mailbox_pass text', name) FROM test.names \gexec
 CREATE TABLE test.hints AS SELECT hint FROM status() WHERE level <> 'ok';
 TABLE test.hints \gexec
 SELECT test.equal(count(*), (SELECT count(*) FROM test.names)) FROM status() WHERE level <> 'ok';

@@ -91,12 +91,12 @@ use log::access::{self, auditable, owned};
 use log::note::NoteEvent;
 use log::proof::checkpoint::{self, Checkpoint};
 use log::proof::export::{Export, Since};
-use log::proof::fault::Fault;
+use log::proof::fault::{Fault, FaultKind};
 use log::proof::verify;
 use log::removal::{everywhere, prune};
 use log::sealing::{seal, seal_shape};
 use log::setup::{create, key_sequence};
-use log::{find, options, personal};
+use log::{options, personal};
 use log_copies::erase;
 use pgrx::prelude::*;
 use tables::detach;
@@ -156,12 +156,13 @@ fn verify_audit(
 > {
     let _snapshot = Snapshot::showing_own_writes().enter();
     let checkpoint = checkpoint.map(Checkpoint::parse);
-    let faults = verify::verify(
-        &auditable(log, "verification"),
-        log.is_some(),
-        chain,
-        checkpoint,
-    );
+    let (logs, others) = access::all_auditable(log);
+    let mut faults = verify::verify(&logs, log.is_some(), chain, checkpoint);
+    for other in others {
+        let name = log::table_name(other);
+        let reason = error::audit::log_not_audited(&name, &access::owner_name(other));
+        faults.push(Fault::of_log(name, FaultKind::Unreadable, reason.message()));
+    }
     TableIterator::new(faults.into_iter().map(Fault::into_row))
 }
 
@@ -181,12 +182,8 @@ fn verify_audit_since(
 > {
     let _snapshot = Snapshot::showing_own_writes().enter();
     let checkpoint = Checkpoint::parse(required(checkpoint, "checkpoint"));
-    // Skip the logs that the user may not verify, without the usual warning. If the checkpoint
-    // lists one of them, `verify_since` reports a verification failure anyway.
-    let logs: Vec<_> = find::all()
-        .into_iter()
-        .filter(|log| access::may_audit(*log))
-        .collect();
+    // If the checkpoint lists a log that the user may not verify, `verify_since` reports a fault.
+    let (logs, _) = access::all_auditable(None);
     TableIterator::new(
         verify::verify_since(&logs, &checkpoint)
             .into_iter()
@@ -197,9 +194,15 @@ fn verify_audit_since(
 #[pg_extern(stable)]
 fn audit_checkpoint(log: default!(Option<Regclass>, "NULL")) -> String {
     let _snapshot = Snapshot::showing_own_writes().enter();
-    let lines = auditable(log, "checkpoint")
-        .into_iter()
-        .flat_map(checkpoint::take);
+    let (logs, others) = access::all_auditable(log);
+    if let Some(&other) = others.first() {
+        let name = log::table_name(other);
+        error::raise(error::audit::log_not_audited(
+            &name,
+            &access::owner_name(other),
+        ));
+    }
+    let lines = logs.into_iter().flat_map(checkpoint::take);
     lines
         .map(|line| crate::attachment::argument::write(&line) + "\n")
         .collect()
@@ -208,25 +211,19 @@ fn audit_checkpoint(log: default!(Option<Regclass>, "NULL")) -> String {
 #[pg_extern]
 fn erase_audit_subject(
     person: pgrx::Uuid,
-) -> TableIterator<'static, (name!(log, String), name!(entries, i64))> {
+) -> TableIterator<'static, (name!(log, String), name!(entries, Option<i64>))> {
     let _snapshot = Snapshot::PerQuery.enter();
-    TableIterator::new(everywhere::erase_from(
-        access::owned_for_erasure(None),
-        &person.to_string(),
-    ))
+    TableIterator::new(everywhere::erase_as_caller(None, &person.to_string()))
 }
 
 #[pg_extern]
 fn erase_audit_actor(
     actor: Option<&str>,
     log: default!(Option<Regclass>, "NULL"),
-) -> TableIterator<'static, (name!(log, String), name!(entries, i64))> {
+) -> TableIterator<'static, (name!(log, String), name!(entries, Option<i64>))> {
     let _snapshot = Snapshot::PerQuery.enter();
     let person = personal::person(required(actor, "actor"));
-    TableIterator::new(everywhere::erase_from(
-        access::owned_for_erasure(log),
-        &person,
-    ))
+    TableIterator::new(everywhere::erase_as_caller(log, &person))
 }
 
 #[pg_extern]
@@ -234,7 +231,7 @@ fn erase_audit_record(
     target: Option<Regclass>,
     key: Option<&str>,
     log: default!(Option<Regclass>, "NULL"),
-) -> TableIterator<'static, (name!(erased, i64), name!(kept, i64))> {
+) -> TableIterator<'static, (name!(erased, i64), name!(kept, Option<i64>))> {
     let _snapshot = Snapshot::PerQuery.enter();
     let target = required(target, "target");
     let key = required(key, "key");
@@ -283,7 +280,7 @@ fn export_audit(
 ) -> SetOfIterator<'static, String> {
     let _snapshot = Snapshot::Active.enter();
     let since = required(since, "since");
-    let log = auditable(Some(required(log, "log")), "export")[0];
+    let log = auditable(required(log, "log"));
     if since < 0 {
         error::raise(error::audit::negative_sequence(since));
     }
@@ -297,7 +294,7 @@ fn export_audit_since(
     checkpoint: Option<&str>,
 ) -> SetOfIterator<'static, String> {
     let _snapshot = Snapshot::Active.enter();
-    let log = auditable(Some(required(log, "log")), "export")[0];
+    let log = auditable(required(log, "log"));
     let sizes = Checkpoint::parse(required(checkpoint, "checkpoint")).sizes(log);
     if sizes.is_empty() {
         error::raise(error::audit::not_in_checkpoint(&log::table_name(log)));

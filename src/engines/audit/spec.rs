@@ -42,7 +42,7 @@ pub fn column_of<'a>(mapping: &'a Mapping, sources: &[Source]) -> Option<&'a Str
 }
 
 /// The argument of the triggers that record the changes of a table.
-#[derive(Clone, Default, Serialize, Deserialize)]
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Recording {
     /// The schema of the log, unless the table is in the same one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -55,8 +55,12 @@ pub struct Recording {
     /// excluded `pin` is dropped, a column `pin` that is added later is excluded too.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub absent: Vec<String>,
-    /// Logged columns that are not reported as possible passwords or tokens: they already looked
-    /// like one at the last call such as `audit_changes()`, or a call removed them from `exclude`.
+    /// The columns of `exclude` that were excluded because they look secret. They stay excluded
+    /// until the log's option `accepted` lists them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub secrets: Vec<String>,
+    /// Logged columns that no call excludes by itself: a call removed them from `exclude`, or they
+    /// look secret, and a release before 0.14.0 began to log them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub accepted: Vec<String>,
     /// Whether `erase_audit_record()` can erase one row's values from the log.
@@ -94,6 +98,8 @@ pub struct Privacy {
     pub exclude: Vec<String>,
     pub erasable: bool,
     pub absent: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub secrets: Vec<String>,
     pub leaked: Vec<String>,
     pub covers_schema: bool,
 }
@@ -102,6 +108,7 @@ impl Privacy {
     pub fn add(&mut self, other: &Privacy) {
         add_missing(&mut self.exclude, &other.exclude);
         add_missing(&mut self.absent, &other.absent);
+        add_missing(&mut self.secrets, &other.secrets);
         add_missing(&mut self.leaked, &other.leaked);
         self.covers_schema |= other.covers_schema;
     }
@@ -125,9 +132,19 @@ impl Recording {
             exclude: self.exclude.clone(),
             erasable: self.erasable,
             absent: self.absent.clone(),
+            secrets: self.secrets.clone(),
             leaked: self.leaked.clone(),
             covers_schema: self.covers_schema,
         }
+    }
+
+    /// Checks whether this is the recording `other`, apart from excluded secrets. An application
+    /// may add a column `portal_token` to a module's table, or drop it again.
+    pub fn equals_apart_from_secrets(mut self, other: &Recording) -> bool {
+        let secrets = std::mem::take(&mut self.secrets);
+        self.exclude.retain(|name| !secrets.contains(name));
+        self.absent.clear();
+        self == *other
     }
 
     /// Returns the log column of the first of `sources` that the recording writes.

@@ -6,6 +6,8 @@ use super::describe::{FactKey, SchemaDescription};
 use super::kind::ObjectKind;
 use super::{rollup_list, value_list};
 use crate::attachment::module_base;
+use crate::attachment::trigger_text::TriggerText;
+use crate::engines::audit::spec::Recording;
 use std::collections::{HashMap, HashSet};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -124,10 +126,28 @@ fn is_satisfied(key: &FactKey, wanted: &str, found: &str) -> bool {
         || match key.kind {
             ObjectKind::Constraint | ObjectKind::EnumType => value_list::extends(found, wanted),
             ObjectKind::Trigger => {
-                rollup_list::extends(found, wanted) || module_base::extends(found, wanted)
+                rollup_list::extends(found, wanted)
+                    || module_base::extends(found, wanted)
+                    || excludes_only_secrets(found, wanted)
             }
             _ => false,
         }
+}
+
+/// Checks whether the audit trigger `found` is `wanted`, but excludes secret columns that the
+/// application has added.
+fn excludes_only_secrets(found: &str, wanted: &str) -> bool {
+    let read = |text| {
+        let trigger = TriggerText::parse(text)?;
+        Some((
+            trigger.head,
+            trigger.argument::<Recording>(&["audit_record"])?,
+        ))
+    };
+    let (Some((head, found)), Some((wanted_head, wanted))) = (read(found), read(wanted)) else {
+        return false;
+    };
+    head == wanted_head && found.equals_apart_from_secrets(&wanted)
 }
 
 /// Checks whether the table has an equivalent constraint or index under another name. For example,

@@ -280,6 +280,7 @@ pub fn upgrade(on_error: OnError) -> Vec<UpgradeRow> {
         if is_before_0_5_0 {
             v0_5_0::accept_existing_secrets();
         }
+        engines::audit::log::setup::columns::widen_times_of_all_logs();
         lost_rules::store_missing_rules(&engines::all());
     });
 

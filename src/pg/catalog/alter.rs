@@ -46,6 +46,17 @@ fn update_trigger(table: Oid, update: &str, arguments: &[DatumWithOid]) {
     }
 }
 
+/// Removes the modifier from a column's type, as from `timestamptz(3)`. ALTER COLUMN TYPE would
+/// block readers, and fail if a view uses the column. The stored values need no change.
+pub fn remove_type_modifier(table: Oid, column: i16) {
+    let update = "UPDATE pg_attribute SET atttypmod = -1 WHERE attrelid = $1 AND attnum = $2";
+    lock_all(&[(table, pg_sys::ShareUpdateExclusiveLock as LOCKMODE)]);
+    // An UPDATE of pg_attribute invalidates the cached descriptions of the table by itself.
+    as_superuser(|| query::execute_on_latest(update, &[table.into(), column.into()]));
+    // SAFETY: only advances the command counter of this transaction.
+    unsafe { pg_sys::CommandCounterIncrement() }
+}
+
 /// How a copy differs from its trigger.
 #[derive(Clone, Copy)]
 pub enum TriggerCopy<'a> {

@@ -97,6 +97,20 @@ impl ChangedRow<'_> {
         unsafe { DatumWithOid::new(self.value(side, place), self.columns[place].type_oid) }
     }
 
+    /// Returns a NULL of the column's type.
+    pub fn null(&self, place: usize) -> DatumWithOid<'_> {
+        DatumWithOid::null_oid(self.columns[place].type_oid)
+    }
+
+    /// Returns a value that `to_jsonb` converts to a string, such as a text or an enum's label.
+    pub fn text(&self, side: RowSide, place: usize) -> Option<String> {
+        // SAFETY: the value has its column's type, and its text is copied at once.
+        match unsafe { json_value(self.value(side, place), self.columns[place].type_oid) } {
+            JsonbElement::Text(text) => Some(String::from_utf8_lossy(text).into_owned()),
+            _ => None,
+        }
+    }
+
     /// Returns the uncompressed size of a variable-length value in bytes, without detoasting it.
     /// Returns `None` for NULL and for fixed-length types.
     pub fn size(&self, side: RowSide, place: usize) -> Option<usize> {
@@ -129,15 +143,16 @@ impl ChangedRow<'_> {
         !is_same(column, old, new)
     }
 
-    /// Returns the columns at the indexes `places` as a `jsonb` object, as `to_jsonb` would, and
-    /// its size in bytes. `places` must be in the order of `jsonb` keys. `replace` can override a
-    /// value. The object's empty key lists the columns that have JSON's null, if there are any.
+    /// Returns the columns at the indexes `places` as a `jsonb` object, as `to_jsonb` would, both
+    /// as an argument and in its stored form. `places` must be in the order of `jsonb` keys.
+    /// `replace` can override a value. The object's empty key lists the columns that have JSON's
+    /// null, if there are any.
     pub fn image(
         &self,
         side: RowSide,
         places: &[usize],
         replace: impl Fn(usize) -> Option<StoredJsonb>,
-    ) -> (DatumWithOid<'_>, usize) {
+    ) -> (DatumWithOid<'_>, StoredJsonb) {
         // SAFETY: names and values lie in the table's description, the row or the current memory
         // context, and so outlive the call that copies them into the result. `jsonb_format::object`
         // returns a valid jsonb.
@@ -169,10 +184,9 @@ impl ChangedRow<'_> {
             }
 
             let image = jsonb_format::object(&members);
-            let size = image.len() + pg_sys::VARHDRSZ;
             (
                 DatumWithOid::new(varlena_bytes::datum(&image), pg_sys::JSONBOID),
-                size,
+                StoredJsonb(image),
             )
         }
     }

@@ -120,7 +120,14 @@ pub fn members(container: &[u8]) -> Vec<(&[u8], JsonbElement<'_>)> {
     members.collect()
 }
 
-fn word(bytes: &[u8], place: usize) -> Option<u32> {
+/// Returns the elements of an array, or the keys and then the values of an object.
+pub fn all_children(container: &[u8]) -> Vec<JsonbElement<'_>> {
+    let header = word(container, 0).unwrap_or(0);
+    let count = (header & SIZE) as usize * if header & OBJECT == 0 { 1 } else { 2 };
+    children(container, count).unwrap_or_default()
+}
+
+pub fn word(bytes: &[u8], place: usize) -> Option<u32> {
     Some(u32::from_ne_bytes(*bytes.get(4 * place..)?.first_chunk()?))
 }
 

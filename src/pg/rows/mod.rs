@@ -14,6 +14,7 @@ pub mod check;
 pub mod column_default;
 pub mod column_order;
 pub mod jsonb_argument;
+pub mod jsonb_extent;
 pub mod jsonb_format;
 pub mod jsonb_text;
 pub mod materialized;

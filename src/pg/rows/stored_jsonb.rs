@@ -1,5 +1,6 @@
 //! A `jsonb` that passes from a query to a function's result without being printed and parsed.
 
+use super::jsonb_extent::JsonbExtent;
 use super::jsonb_format::{self, JsonbElement};
 use crate::pg::sql_type::sql_type;
 use pgrx::callconv::{BoxRet, FcInfo};
@@ -9,7 +10,7 @@ use pgrx::{IntoDatum, pg_sys, varlena};
 
 /// The stored bytes of a `jsonb`, without the varlena header.
 #[derive(Clone)]
-pub struct StoredJsonb(Vec<u8>);
+pub struct StoredJsonb(pub(super) Vec<u8>);
 
 impl StoredJsonb {
     pub fn size(&self) -> usize {
@@ -18,6 +19,13 @@ impl StoredJsonb {
 
     pub fn has_members(&self) -> bool {
         jsonb_format::member_count(&self.0) > 0
+    }
+
+    /// Measures each value of an object, in the order of its keys.
+    pub fn member_extents(&self) -> impl Iterator<Item = JsonbExtent> {
+        let members = jsonb_format::members(&self.0).into_iter();
+        let named = members.filter(|(key, _)| !key.is_empty());
+        named.map(|(_, value)| JsonbExtent::of(value))
     }
 
     /// Returns the sorted keys whose values differ between two objects, or that only one of them

@@ -13,4 +13,4 @@ INSERT INTO p VALUES (1, 'x', 'x');
 SELECT test.equal((SELECT image FROM log), '{"id": 1}');
 SELECT audit_changes('p', 'log', '{"image": "new"}');
 INSERT INTO p VALUES (2, 'x', 'x');
-SELECT test.equal(count(*), 1, 'entries with the password') FROM log WHERE image ? 'password';
+SELECT test.equal(image, '{"id": 2, "pin": "x"}', 'only the secret stays excluded') FROM log WHERE image ->> 'id' = '2';

@@ -45,7 +45,7 @@ SELECT hint FROM warning \gexec
 
 -- A recording that is not erasable can do without a key.
 CREATE TABLE visits (id int PRIMARY KEY, page text);
-SELECT audit_changes('visits');
+SELECT audit_changes('visits', erasable => false);
 ALTER TABLE visits DROP id;
 INSERT INTO visits VALUES ('home');
 SELECT test.equal(count(*), 0, 'warnings at the end') FROM warning;

@@ -29,8 +29,7 @@ SELECT test.equal(notes_of(statement), notes, statement) FROM (VALUES
     ('CREATE TABLE high (LIKE prices); INSERT INTO high VALUES (10)', NULL),
     ('ALTER TABLE prices ATTACH PARTITION high DEFAULT', 'partition_attached'),
     ('DROP TABLE high', 'partition_left')) AS steps (statement, notes);
-\set said `psql -XAtqc "SELECT community_core.audit_row_at('prices', '1', now())" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING: .* may have had other values', :'said');
+SELECT test.equal(audit_row_at('prices', '1', now()), '{"id": 1, "amount": 250}', 'from the current row');
 
 ALTER TABLE audit_log_seal ADD CONSTRAINT is_full CHECK (false) NOT VALID;
 \set said `psql -XAtc "ALTER TABLE prices ADD note text" 2>&1`

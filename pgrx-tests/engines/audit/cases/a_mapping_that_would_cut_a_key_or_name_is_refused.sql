@@ -17,8 +17,7 @@ FROM (VALUES ('documents', '{"ten": "key"}'), ('documents', '{"coded": "old.key"
 SELECT audit_changes('pairs', 'log', '{"pair": "key"}'), audit_changes('numbers', 'log', '{"ten": "key", "one": "operation"}');
 SELECT audit_changes('documents', 'log', '{"uuid": "key"}');
 
--- A recording keeps the mapping that it has.
+-- A recording keeps the mapping that it has, but cuts no key.
 ALTER TABLE log ALTER uuid TYPE varchar(10);
 SELECT audit_changes('documents');
-INSERT INTO documents VALUES (test.id(1));
-SELECT test.equal(count(*), 1, 'entries in the log') FROM log;
+SELECT test.fails('INSERT INTO documents VALUES (test.id(1))', '22001');

@@ -7,17 +7,17 @@ SELECT audit_changes('people');
 INSERT INTO people VALUES (1, 'Ada', 36);
 SELECT clock_timestamp() AS first \gset
 ALTER TABLE people RENAME name TO full_name;
-ALTER TABLE people ADD rank text DEFAULT 'guest', ADD token float8 DEFAULT 0 * random();
+ALTER TABLE people ADD rank text DEFAULT 'guest', ADD luck float8 DEFAULT 0 * random();
 ALTER TABLE people ADD city text DEFAULT 'Oslo';
 SELECT clock_timestamp() AS second \gset
 ALTER TABLE people DROP age, ADD age text;
 SELECT clock_timestamp() AS third \gset
 SELECT test.equal(audit_row_at('people', '1', :'second'),
-                  '{"id": 1, "full_name": "Ada", "age": 36, "rank": "guest", "token": 0, "city": "Oslo"}', 'from the live row');
+                  '{"id": 1, "full_name": "Ada", "age": 36, "rank": "guest", "luck": 0, "city": "Oslo"}', 'from the live row');
 UPDATE people SET full_name = 'wrong', age = 'old', rank = 'admin';
 SELECT test.equal(audit_row_at('people', '1', :'first'), '{"id": 1, "name": "Ada", "age": 36}');
 SELECT test.equal(audit_row_at('people', '1', :'third'),
-                  '{"id": 1, "full_name": "Ada", "age": null, "rank": "guest", "token": 0, "city": "Oslo"}', 'a second column age');
+                  '{"id": 1, "full_name": "Ada", "age": null, "rank": "guest", "luck": 0, "city": "Oslo"}', 'a second column age');
 SELECT test.equal(array_agg(r), ARRAY[audit_row_at('people', '1', :'third')]) FROM audit_table_at('people', :'third') r;
 \set said `psql -XAtqc "SELECT community_core.audit_table_at('people', :'first')" 2>&1`
 SELECT test.holds(:'said' ~ 'WARNING: +column "age" of public.people is left out.*\n\{"id": 1, "name": "Ada"\}$', :'said');

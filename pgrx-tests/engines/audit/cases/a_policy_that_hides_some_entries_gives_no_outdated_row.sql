@@ -15,4 +15,4 @@ SELECT test.equal(audit_row_at('offers', '2', now()) ->> 'price', '100', 'price 
 RESET ROLE;
 TRUNCATE offers;
 SET ROLE authenticated;
-SELECT test.fails($$SELECT audit_row_at('offers', '2', now())$$, '42501', 'hides entries');
+SELECT test.equal(audit_row_at('offers', '2', now()), NULL, 'the hidden TRUNCATE counts');

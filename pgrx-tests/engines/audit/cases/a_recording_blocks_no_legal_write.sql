@@ -3,7 +3,7 @@
 -- columns would reject its entries. Finally an excluded column is renamed while follow_ddl is off.
 SET search_path = public, community_core;
 CREATE TABLE drafts (id int PRIMARY KEY, short json, whole json[], secret text);
-SELECT audit_changes('drafts', exclude => '{secret}');
+SELECT audit_changes('drafts', exclude => '{secret}', erasable => false);
 INSERT INTO drafts VALUES (1, '"\ud83d"', ARRAY['"\u0000"'::json]), (2, '{"a": "\ud83d\ude00"}', NULL), (3, '1e999999', NULL);
 SELECT test.equal(array_agg(jsonb_typeof(new_data -> 'short') ORDER BY id), '{string,object,string}') FROM audit_log;
 UPDATE drafts SET short = (repeat('[', 200) || repeat(']', 200))::json WHERE id = 1;

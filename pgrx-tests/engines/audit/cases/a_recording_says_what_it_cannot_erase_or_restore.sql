@@ -1,8 +1,11 @@
 -- modules: none
 \setenv PGOPTIONS '-c search_path=public,community_core -c client_min_messages=warning'
 SET search_path = public, community_core;
-CREATE TABLE accounts (id int PRIMARY KEY);
-CREATE TABLE posts (id int PRIMARY KEY, account_id int NOT NULL REFERENCES accounts ON DELETE CASCADE);
+-- accounts gets its primary key too late to be erasable.
+CREATE TABLE accounts (id int);
+SELECT audit_changes('accounts');
+ALTER TABLE accounts ADD PRIMARY KEY (id);
+CREATE TABLE posts (id int, account_id int NOT NULL REFERENCES accounts ON DELETE CASCADE);
 CREATE TABLE visits (account_id int NOT NULL REFERENCES accounts ON DELETE CASCADE);
 CREATE TABLE prices (id int PRIMARY KEY);
 CREATE VIEW named AS SELECT check_name, string_agg(object || ' ' || level, ', ') AS tables FROM status() GROUP BY 1;
@@ -10,13 +13,16 @@ CREATE VIEW named AS SELECT check_name, string_agg(object || ' ' || level, ', ')
 SELECT test.equal(:'said'::text, '|');
 SELECT test.equal(min(tables), 'public.posts ok, public.visits ok') FROM named WHERE check_name = 'audit_coverage';
 
--- The later of the two calls warns.
+SELECT audit_changes('posts');
+ALTER TABLE posts ADD PRIMARY KEY (id);
+\set said `psql -XAtqc "SELECT audit_changes('visits')" 2>&1`
+SELECT test.holds(:'said' ~ 'WARNING: +table public.visits has no primary key', :'said');
+
+-- The declaration warns of the stored recordings, and so does a repeated call.
 \set said `psql -XAtqc "SELECT declare_people('accounts')" 2>&1`
 SELECT test.holds(:'said' ~ 'WARNING: +audited table public.accounts .* not erasable' AND :'said' !~ 'table public.prices', :'said');
 \set said `psql -XAtqc "SELECT audit_changes('posts')" 2>&1`
 SELECT test.holds(:'said' ~ 'WARNING: +audited table public.posts .* not erasable' AND :'said' !~ 'accounts', :'said');
-\set said `psql -XAtqc "SELECT audit_changes('visits')" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING: +table public.visits has no primary key', :'said');
 SELECT test.equal(min(tables), 'public.accounts warn, public.posts warn, public.visits warn') FROM named WHERE check_name = 'audit_erasable';
 
 -- An explicit choice ends the warning for good, and so does each hint.

@@ -18,10 +18,14 @@ SELECT test.equal(ARRAY(SELECT jsonb_object_keys(data) FROM export_person_of('lo
                   '{accesstoken_type,avatar_hash,failedpasswordattempts,id,tokenizer}');
 ROLLBACK;
 
--- An existing recording or export only warns of such a name.
+-- An existing recording only warns of such a name if its migration was not followed.
 CREATE TABLE devices (id int PRIMARY KEY, person uuid);
 SELECT audit_tables(), declare_personal_data('devices', 'person');
+RESET SESSION AUTHORIZATION;
+SET community_core.follow_ddl = off;
 ALTER TABLE devices ADD PushToken text, ADD PageToken text;
+RESET community_core.follow_ddl;
+SET SESSION AUTHORIZATION :"owner";
 SELECT test.equal(test.warned(), 'warn attachment public.devices personal data person, '
                                  'warn audit_secret public.devices.pagetoken, warn audit_secret public.devices.pushtoken');
 SELECT declare_personal_data('devices', 'person', exclude => '{pushtoken}');

@@ -10,6 +10,6 @@ CREATE TABLE r (LIKE r_old INCLUDING ALL);
 SELECT audit_changes('r', erasable => true);
 SELECT test.equal(count(*), 0, 'the row left with the renamed table') FROM verify_recording('r');
 UPDATE r_old SET v = 'after';
-SELECT test.equal(audit_row_at('r', '1', now()) ->> 'v', 'before');
+SELECT test.equal(new_data ->> 'v', 'before'), test.equal(audit_row_at('r', '1', now()), NULL) FROM audit_history('r', '1');
 SELECT test.equal(erased, 1, 'entries erased under the name r') FROM erase_audit_record('r', '1');
 SELECT test.equal(audit_row_at('r_old', '1', now()) ->> 'v', 'after');

@@ -7,7 +7,7 @@ CREATE TABLE customers (id int PRIMARY KEY, name text, owner uuid);
 CREATE TABLE orders (LIKE customers INCLUDING ALL);
 CREATE TABLE notes (LIKE customers INCLUDING ALL);
 CREATE TABLE log (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), user_id bigint, record_id int, old_data jsonb, new_data jsonb);
-SELECT create_audit_log('log', erasable => '{new_data,user_id}'), audit_changes('notes', 'log'), audit_changes('customers');
+SELECT create_audit_log('log', erasable => '{new_data,user_id}'), audit_changes('notes', 'log'), audit_changes('customers', erasable => false);
 SELECT test.fails($$SELECT audit_changes('notes', erasable => true)$$, '22023', 'old_data is not erasable');
 SET request.jwt.claims = '{"sub": "7"}';
 INSERT INTO customers VALUES (1, 'early');

@@ -43,7 +43,7 @@ CREATE TABLE numbers (id int PRIMARY KEY, value int) PARTITION BY RANGE (id);
 CREATE TABLE low PARTITION OF numbers FOR VALUES FROM (0) TO (10);
 CREATE TABLE high PARTITION OF numbers DEFAULT;
 INSERT INTO numbers SELECT n, n FROM generate_series(1, 50001) AS n;
-SELECT audit_changes('numbers');
+SELECT audit_changes('numbers', erasable => false);
 UPDATE numbers SET value = -value;
 SELECT test.equal(count(*), 6, 'bulk entries') FROM audit_log WHERE table_name = 'numbers';
 TRUNCATE low;

@@ -73,7 +73,7 @@ SELECT create_rollup('"User"', 'last_post', 'max(id)', '"a.b;<log>"');
 CREATE TABLE tags (id int PRIMARY KEY);
 SET community_core.side_schema = 'elsewhere';
 SELECT test.equal(string_agg(concat_ws(' ', table_name, log, excluded), ', '),
-                  'public."User" public_audit.audit_log {seen.at,api_key,last_post}, public.tags public_audit.audit_log {}')
+                  'public."User" public_audit.audit_log {seen.at,passwordHash,api_key,last_post}, public.tags public_audit.audit_log {}')
 FROM audit_tables(skip => '{a.b;<log>}') WHERE recorded;
 SELECT test.equal(value, 'rows') FROM options('"User"') WHERE name = 'record';
 SELECT test.equal(value, '2') FROM options('public_audit.audit_log') WHERE name = 'lanes';

@@ -1,9 +1,10 @@
 -- modules: none
 \ir ../warnings.sql
--- Random migrations replace an excluded column. The model searches the log for its value.
+-- Random migrations replace an excluded column. Its copy is excluded only if the name reveals it.
+-- The model searches the log for its value.
 SELECT setseed(0.7);
 CREATE TEMP TABLE steps AS
-SELECT life, place, replace(statement, '@', 't' || life) AS statement
+SELECT life, place, replace(replace(statement, '@', 't' || life), 'illness_new', CASE WHEN life > 4 THEN 'diagnosis' ELSE 'illness_new' END) AS statement
 FROM generate_series(1, 12) life, LATERAL (VALUES
     (1, 1, $$CREATE TABLE @ (id int PRIMARY KEY, of_@ int, illness text); SELECT audit_tables(exclude => '{@.illness}')$$),
     (2, 1, $$INSERT INTO @ VALUES (1, 1, 'hush'); ALTER TABLE @ ADD illness_new text$$),

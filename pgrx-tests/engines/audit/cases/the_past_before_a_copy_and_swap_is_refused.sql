@@ -20,14 +20,12 @@ SELECT test.equal(count(*), 3, 'rows of the original') FROM audit_table_at('invo
 SELECT test.equal(count(*), 0, 'row 3 left with the original') FROM verify_recording('invoices');
 
 -- Only the copy has an entry about row 1.
-\set said `psql -XAtqc "SELECT community_core.audit_row_at('invoices', '1', :'unfilled')" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING: .*took the name of another table', :'said');
+SELECT test.fails(format($$SELECT audit_row_at('invoices', '1', %L)$$, :'unfilled'), '55000', 'took the name of another table');
 \set said `psql -XAtqc "SELECT community_core.audit_row_at('invoices', '2', :'unfilled'), community_core.audit_row_at('invoices', '1', now())" 2>&1`
 SELECT test.equal(:'said'::text, '{"id": 2, "cents": 20}|{"id": 1, "cents": 10}');
 
 -- Only the original has an entry about row 3, which the table no longer contains.
-\set said `psql -XAtqc "SELECT community_core.audit_row_at('invoices', '3', now())" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING: .*took the name of another table', :'said');
+SELECT test.equal(audit_row_at('invoices', '3', now()), NULL);
 
 -- A table that gets its own name back has replaced no other.
 ALTER TABLE invoices RENAME TO bills;

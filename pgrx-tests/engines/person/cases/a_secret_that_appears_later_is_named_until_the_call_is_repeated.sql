@@ -11,8 +11,8 @@ ALTER TABLE sessions RENAME auth_token TO access_token;
 SELECT test.equal(texts, NULL) FROM named;
 
 \set said `psql -qXAt -c "ALTER TABLE sessions ADD otp_secret text, ADD pin_backup text, ADD digits text GENERATED ALWAYS AS (left(pin, 2)) STORED, ADD pin_color text" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING[^\n]*otp_secret[^\n]*the export' AND :'said' ~ 'WARNING[^\n]*otp_secret[^\n]*the audit log', :'said');
-SELECT test.equal(engines, 2, 'warnings, for the log and the export'),
+SELECT test.holds(:'said' ~ 'WARNING[^\n]*otp_secret[^\n]*the export' AND :'said' !~ 'WARNING[^\n]*the audit log', :'said');
+SELECT test.equal(engines, 1, 'warnings, only for the export'),
        test.holds(texts ~ 'otp_secret.*pin_backup.*digits' AND texts !~ 'pin_color|access_token', texts)
 FROM named;
 SELECT audit_changes('sessions'), declare_personal_data('sessions', 'user_id', exclude => '{pin,otp_secret}');

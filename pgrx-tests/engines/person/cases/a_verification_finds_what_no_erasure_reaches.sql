@@ -11,7 +11,7 @@ CREATE TABLE stopped (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users 
 CREATE TABLE dropped (id int PRIMARY KEY);
 SELECT audit_changes(name, erasable => true) FROM unnest('{users,posts,stopped,dropped}'::regclass[]) AS name;
 SELECT count(*) FROM declare_people('users');
-SELECT audit_changes('not_erasable'), declare_parent('not_recorded', 'post_id', 'posts');
+SELECT audit_changes('not_erasable', erasable => false), declare_parent('not_recorded', 'post_id', 'posts');
 INSERT INTO users VALUES (1), (2), (3);
 INSERT INTO posts VALUES (10, 1), (20, 2);
 INSERT INTO not_erasable VALUES (1, 10);

@@ -3,7 +3,7 @@ CREATE TABLE trips (id int PRIMARY KEY, place text, made_at timestamptz);
 CREATE TABLE stops (trip_id int REFERENCES trips ON DELETE CASCADE, number int, place text, PRIMARY KEY (trip_id, number));
 CREATE TABLE bills (trip_id int REFERENCES trips);
 CREATE TABLE visits (id int PRIMARY KEY, place text, address text, made_at timestamptz);
-SELECT community_core.audit_changes('trips', erasable => true), community_core.audit_changes('stops'),
+SELECT community_core.audit_changes('trips', erasable => true), community_core.audit_changes('stops', erasable => false),
        community_core.audit_changes('visits', exclude => '{address}', erasable => true),
        community_core.create_retention_policy('trips', 'made_at', '30 days', 'delete'),
        community_core.create_retention_policy('visits', 'made_at', '30 days', 'null', '["address"]');

@@ -4,7 +4,7 @@
 SET search_path = public, community_core;
 CREATE TABLE visits (id int PRIMARY KEY, address text, is_pinned boolean DEFAULT false, made_at timestamptz);
 CREATE TABLE clicks (visit_id int REFERENCES visits ON DELETE CASCADE, made_at timestamptz);
-SELECT audit_changes('visits');
+SELECT audit_changes('visits', erasable => false);
 INSERT INTO visits VALUES (1, 'sealed for good', false, now() - interval '100 days');
 SELECT audit_changes('visits', erasable => true), create_retention_policy('visits', 'made_at', '7 days', 'null', '["address"]');
 \set said `psql -qXAt -c "SELECT community_core.create_retention_policy('visits', 'made_at', '90 days', 'delete', condition => 'NOT is_pinned')" 2>&1`

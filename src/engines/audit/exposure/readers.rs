@@ -4,9 +4,9 @@
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
 use crate::engines::audit::log::accepted;
+use crate::engines::audit::log::readers::{self, UnlimitedReader};
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::recording::OwnRecording;
-use crate::pg::query;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 
@@ -20,18 +20,23 @@ pub fn findings(recordings: &[OwnRecording]) -> Vec<Finding> {
 fn of_log(log: Oid, recordings: &[OwnRecording]) -> Vec<Finding> {
     let recorded = recordings.iter().filter(|one| one.log == log);
     let tables: Vec<_> = recorded.map(|one| one.table.oid).collect();
-    let arguments = [log.into(), tables.into(), accepted::roles(log).into()];
     let enable = format!("ALTER TABLE {} ENABLE ROW LEVEL SECURITY", table_name(log));
-    query::rows(include_str!("readers.sql"), &arguments, |row| {
-        let grantee: String = row.required(1);
-        let role: String = row.required(2);
-        let tables: String = row.required(3);
+    let finding = |UnlimitedReader {
+                       grantee,
+                       role,
+                       table_names,
+                       ..
+                   }| {
         let object = format!("{} {grantee}", table_name(log));
         let detail =
-            format!("role {role} reads all entries, but row security limits it on {tables}");
+            format!("role {role} reads all entries, but row security limits it on {table_names}");
         Finding::warning(object, detail).with_fixes([
             Fix::choice("to show only what the log's policies allow", &enable),
             Fix::choice("if it may read all", accepted::call(log, &grantee)),
         ])
-    })
+    };
+    readers::find(log, tables, None)
+        .into_iter()
+        .map(finding)
+        .collect()
 }

@@ -97,6 +97,19 @@ impl Instant {
             .count()
     }
 
+    /// Returns the time up to which notes count as earlier, in microseconds. Like its entries, the
+    /// notes of the caller's own transaction count from its start.
+    pub fn cutoff(&self, reader: &HistoryReader) -> i64 {
+        let own = reader
+            .timeline
+            .notes
+            .iter()
+            .filter(|(_, began)| self.has_own(*began));
+        own.fold(notes_cutoff(reader, self.time), |cutoff, (at, _)| {
+            cutoff.max(*at)
+        })
+    }
+
     /// Checks whether `start` is the start time of the current transaction, and not after the
     /// requested time. The caller's own writes count from then, so `at => now()` includes them.
     fn has_own(&self, start: Option<i64>) -> bool {

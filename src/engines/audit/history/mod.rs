@@ -9,6 +9,7 @@
 //! [`feed`] lists the changes of many rows page by page.
 
 pub(super) mod audited_row;
+mod breaks;
 mod column_trail;
 mod eulerian_trail;
 mod feed;
@@ -29,6 +30,7 @@ mod table;
 pub mod version;
 
 use super::log::audited_tables::refuse_partition;
+use super::log::readers;
 use super::reading::entry::timestamp;
 use super::reading::image::{self, Image};
 use crate::error::required;
@@ -187,7 +189,9 @@ fn verify_recording(
 fn find(target: Regclass, key: &str, log: Option<Regclass>) -> AuditedRow {
     let log = log.map(Regclass::oid);
     refuse_partition(target.oid(), log);
-    spelling::as_in_table(AuditedRow::new(HistoryReader::of(target.oid(), log), key))
+    let reader = HistoryReader::of(target.oid(), log);
+    readers::require_visible(reader.log.table, [reader.table]);
+    spelling::as_in_table(AuditedRow::new(reader, key))
 }
 
 fn jsonb(image: Image) -> JsonbText {

@@ -17,22 +17,29 @@ use crate::engines::audit::log::{KeyType, Log};
 use crate::engines::audit::operation::Operation;
 use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::Image;
-use crate::engines::audit::reading::timeline::{ChangeKind, Timeline};
+use crate::engines::audit::reading::timeline::Timeline;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
 use std::collections::HashMap;
 use std::rc::Rc;
 
 /// Returns the changes of the row, the oldest first.
 pub fn changes(audited_row: &AuditedRow) -> Vec<LogEntry> {
-    history(audited_row).changes
+    listed(audited_row, history(audited_row).changes)
 }
 
 pub struct RowHistory {
+    /// The row's changes and each TRUNCATE of its table, oldest first.
     pub changes: Vec<LogEntry>,
-    /// False if some changes fit several orders, as when their column has been dropped since.
-    pub is_certain: bool,
-    /// The time of a TRUNCATE that removed the only evidence for the order of earlier changes.
-    pub unordered_until: Option<i64>,
+    pub undecided: Vec<UndecidedColumn>,
+}
+
+/// A column that one transaction changed and changed back, in an order that nothing shows. The
+/// value with which that transaction began and ended is therefore unknown.
+pub struct UndecidedColumn {
+    /// The column's name at `moment`.
+    pub name: String,
+    /// The time of the last of these changes.
+    pub moment: i64,
 }
 
 pub fn history(audited_row: &AuditedRow) -> RowHistory {
@@ -52,18 +59,17 @@ pub fn stored_changes(audited_row: &AuditedRow) -> Vec<LogEntry<StoredJsonb>> {
     }
 
     let ordered = in_order(audited_row, changes.iter().cloned().map(parsed).collect());
+    let ordered = listed(audited_row, ordered.changes);
     // Match each sorted, parsed copy with its original by the address of the `origin` that the two
     // share. Ids are not unique here, because one entry can cover several changed rows.
     let by_origin = changes
         .into_iter()
         .map(|one| (Rc::as_ptr(&one.origin), one));
     let mut stored = HashMap::<_, _>::from_iter(by_origin);
-    let origins = ordered.changes.iter().map(|one| Rc::as_ptr(&one.origin));
+    let origins = ordered.iter().map(|one| Rc::as_ptr(&one.origin));
     origins.filter_map(|one| stored.remove(&one)).collect()
 }
 
-/// Sorts the changes, and drops each TRUNCATE unless the preceding change shows that this row
-/// existed, and may have been in the truncated table or partition.
 fn in_order(audited_row: &AuditedRow, mut changes: Vec<LogEntry>) -> RowHistory {
     let reader = &audited_row.reader;
     let mut truncations: Vec<_> = changes
@@ -73,9 +79,14 @@ fn in_order(audited_row: &AuditedRow, mut changes: Vec<LogEntry>) -> RowHistory 
         .collect();
     sort_as_logged(&reader.log, &mut truncations);
     let live = || live_row::final_values(reader, &audited_row.key.ids[0]);
-    let is_certain = order(reader, &mut changes, &truncations, live);
+    let undecided = order(reader, &mut changes, &truncations, live);
+    RowHistory { changes, undecided }
+}
 
-    let mut removals = Removals::new(reader.clone());
+/// Drops each TRUNCATE from the sorted `changes`, unless the preceding change shows that this row
+/// existed, and may have been in the truncated table or partition.
+fn listed(audited_row: &AuditedRow, changes: Vec<LogEntry>) -> Vec<LogEntry> {
+    let mut removals = Removals::new(audited_row.reader.clone());
     let mut listed = Vec::<LogEntry>::new();
     for change in changes {
         let removes =
@@ -84,12 +95,7 @@ fn in_order(audited_row: &AuditedRow, mut changes: Vec<LogEntry>) -> RowHistory 
             listed.push(change);
         }
     }
-    let truncation = truncations.first().filter(|_| !is_certain);
-    RowHistory {
-        changes: listed,
-        is_certain,
-        unordered_until: truncation.and_then(|one| one.moment),
-    }
+    listed
 }
 
 /// Sorts the changes of one row, oldest first. [`link_columns`] describes the other arguments, and
@@ -99,7 +105,7 @@ pub fn order(
     changes: &mut [LogEntry],
     truncations: &[LogEntry],
     live: impl FnOnce() -> Image,
-) -> bool {
+) -> Vec<UndecidedColumn> {
     // Without integer ids, whole images are also linked across transactions, whose times may be
     // only those of their starts. Partial images cannot link transactions that changed different
     // columns, so exact times are preferred for them.
@@ -112,11 +118,11 @@ pub fn order(
             .chunk_by_mut(LogEntry::shares_transaction)
             .for_each(link);
     }
-    let is_certain = link_columns(&reader.log, &reader.timeline, changes, truncations, live);
+    let undecided = link_columns(&reader.log, &reader.timeline, changes, truncations, live);
     if needs_links {
         changes.split_mut(LogEntry::is_truncation).for_each(link);
     }
-    is_certain
+    undecided
 }
 
 /// Sorts by integer ids, which are drawn while the row is locked, and so follow the order of the
@@ -141,28 +147,24 @@ fn link(changes: &mut [LogEntry]) {
 /// of the table's `truncations`, which are sorted oldest first.
 ///
 /// A transaction that changes A to B and B to A has two possible orders. The row's other changes
-/// decide then, or else `live`, which returns the known values of the current row. Returns false if
-/// nothing decides the order of such UPDATEs before the first TRUNCATE.
+/// decide then, or else `live`, which returns the known values of the current row. Returns the
+/// columns for which nothing decides, and keeps the logged order for them.
 pub fn link_columns(
     log: &Log,
     timeline: &Timeline,
     changes: &mut [LogEntry],
     truncations: &[LogEntry],
     live: impl FnOnce() -> Image,
-) -> bool {
+) -> Vec<UndecidedColumn> {
     if changes.is_sorted_by(|one, next| !one.shares_transaction(next)) {
-        return true;
+        return Vec::new();
     }
 
-    let period_at = |moment: i64, truncations: usize| {
-        let gaps = timeline.breaks.iter().filter(|one| {
-            matches!(one.kind, ChangeKind::Gap | ChangeKind::Pruned) && one.at < moment
-        });
-        Period {
-            version: timeline.columns.version(moment),
-            truncations,
-            gaps: gaps.count(),
-        }
+    let gaps = timeline.gaps();
+    let period_at = |moment: i64, truncations: usize| Period {
+        version: timeline.columns.version(moment),
+        truncations,
+        gaps: gaps.partition_point(|one| one.at < moment),
     };
     let period = |change: &LogEntry| {
         let earlier = truncations.partition_point(|one| change.may_follow(one, log));
@@ -186,18 +188,27 @@ pub fn link_columns(
         })
         .collect();
     let present = period_at(i64::MAX, truncations.len());
-    let starts = round_trips::starts(&timeline.columns, &groups, present, live);
+    let starts = round_trips::starts(timeline, &groups, present, live);
 
     // An INSERT and a DELETE are logged in their order, unless a trigger deletes the new row.
-    let is_certain = groups
-        .iter()
-        .zip(&starts)
-        .zip(&parts)
-        .all(|((group, start), part)| {
-            group.is_decided(start)
-                || group.period.truncations > 0
-                || part[0].operation != Operation::Update
-        });
+    let mut undecided = Vec::new();
+    for ((group, start), part) in groups.iter().zip(&starts).zip(&parts) {
+        if part[0].operation != Operation::Update {
+            continue;
+        }
+        let moment = part.iter().filter_map(|change| change.moment).max();
+        for name in group
+            .net
+            .round_trips
+            .keys()
+            .filter(|name| !start.contains_key(**name))
+        {
+            undecided.push(UndecidedColumn {
+                name: (*name).to_owned(),
+                moment: moment.unwrap_or(i64::MAX),
+            });
+        }
+    }
 
     for (part, start) in parts.iter_mut().zip(starts) {
         if part.len() > 1 {
@@ -213,7 +224,7 @@ pub fn link_columns(
             }
         }
     }
-    is_certain
+    undecided
 }
 
 /// Returns the images of the changes. If any is missing, returns empty ones that only show whether

@@ -24,6 +24,7 @@ use crate::engines::audit::reading::image;
 use crate::engines::audit::reading::key::KeyReader;
 use crate::engines::audit::reading::layout::EntryLayout;
 use crate::engines::audit::reading::names::TableAlias;
+use crate::engines::audit::reading::settings::SettingColumns;
 use crate::engines::audit::reading::timeline::Timeline;
 use crate::engines::audit::recording::entry_sql::BULK_IDS;
 use crate::engines::audit::source::Source;
@@ -60,6 +61,7 @@ pub struct HistoryReader {
     /// The table's virtual generated columns. Earlier releases logged them as null, and those nulls
     /// are removed when an image is read.
     pub virtual_columns: Vec<String>,
+    pub settings: SettingColumns,
     pub key: KeyReader,
     /// Each list of names that the primary key's columns have had, the current one first. After a
     /// rename, that could be `[["id"], ["product_id"]]`.
@@ -157,6 +159,7 @@ impl HistoryReader {
         let mut reader = HistoryReader {
             columns: recorded.into_iter().map(|column| column.name).collect(),
             virtual_columns: Table::existing(table).virtual_columns(),
+            settings: SettingColumns::of(table, &recording, log.table),
             last_note,
             is_open: unprepared(),
             table,

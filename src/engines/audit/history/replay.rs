@@ -13,6 +13,7 @@ use super::reader::HistoryReader;
 use crate::engines::audit::operation::Operation;
 use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::Image;
+use crate::engines::audit::reading::settings::SettingColumns;
 use crate::engines::audit::reading::timeline::ChangeKind;
 use crate::engines::audit::source::Source;
 use std::collections::BTreeSet;
@@ -30,6 +31,10 @@ pub struct Replay<'a> {
     /// The whole old image of a later change was erased, so the columns still unknown cannot be
     /// recovered.
     is_erased: bool,
+    settings: SettingColumns,
+    /// A later change has given the row the name of a secret setting, so the changes of its value
+    /// are missing from then on.
+    becomes_secret: bool,
     /// A migration that only converted the types of some columns is not treated as a gap.
     /// `restore_row` sets this, because it does not write the logged values of those columns.
     pub skips_conversions: bool,
@@ -44,6 +49,10 @@ impl<'a> Replay<'a> {
             is_whole: false,
             lost: BTreeSet::new(),
             is_erased: false,
+            settings: reader
+                .settings
+                .in_version(&reader.timeline.columns, version),
+            becomes_secret: false,
             skips_conversions: false,
         }
     }
@@ -75,6 +84,7 @@ impl<'a> Replay<'a> {
             self.is_whole |= self.is_whole_image(change, &change.new);
             let new = self.convert(new.clone(), change);
             self.values.extend(new);
+            self.forget_secrets();
         }
         true
     }
@@ -106,14 +116,19 @@ impl<'a> Replay<'a> {
             // List the columns that the old image should have, to detect removed values. A
             // retention policy removes old values from an UPDATE, and all but the primary key from
             // a DELETE.
-            let expected = match change.new.clone() {
-                Some(new) => self.convert(new, change).into_keys().collect::<Vec<_>>(),
+            let new = change.new.clone().map(|new| self.convert(new, change));
+            let is_secret = new
+                .as_ref()
+                .is_some_and(|new| !self.settings.secret_in(new).is_empty());
+            let expected = match new {
+                Some(new) => new.into_keys().collect::<Vec<_>>(),
                 None if old.len() <= self.reader.key.columns.len() => {
                     self.columns_existing_at(change)
                 }
                 None => Vec::new(),
             };
             self.fill(old);
+            self.becomes_secret |= is_secret;
             let lost = expected.into_iter();
             self.lost
                 .extend(lost.filter(|name| !self.values.contains_key(name)));
@@ -142,7 +157,23 @@ impl<'a> Replay<'a> {
     }
 
     pub fn has(&self, names: &[String]) -> bool {
-        names.iter().all(|name| self.values.contains_key(name))
+        self.missing(names).next().is_none()
+    }
+
+    /// Returns those of `names` whose values are unknown, apart from the value of a secret setting,
+    /// which counts as excluded.
+    pub fn missing<'n>(&self, names: &'n [String]) -> impl Iterator<Item = &'n String> {
+        let secret = self.settings.secret_in(&self.values);
+        let names = names.iter();
+        names.filter(move |name| !self.values.contains_key(*name) && !secret.contains(name))
+    }
+
+    /// Removes the value of a secret setting. The current row and the entries of earlier releases
+    /// have one, but its changes are not logged, so it may be wrong for any other time.
+    fn forget_secrets(&mut self) {
+        for name in self.settings.secret_in(&self.values) {
+            self.values.remove(name);
+        }
     }
 
     /// Checks whether an erasure or a retention policy has removed logged values that the replay
@@ -153,10 +184,12 @@ impl<'a> Replay<'a> {
 
     fn fill(&mut self, image: Image) {
         for (name, value) in image {
-            if !self.lost.contains(&name) {
+            let is_unlogged = self.becomes_secret && self.settings.values.contains(&name);
+            if !self.lost.contains(&name) && !is_unlogged {
                 self.values.entry(name).or_insert(value);
             }
         }
+        self.forget_secrets();
     }
 
     fn convert(&self, image: Image, change: &LogEntry) -> Image {

@@ -4,11 +4,12 @@
 //! Suppose that an UPDATE sets `baskets.needs_total`, and a trigger clears it again. The audit log
 //! has one change from true to false, and one from false to true, and their values fit either
 //! order. The flag was the same before and after the transaction, so any other transaction that
-//! shows it decides the order, and so does the current row.
+//! shows it decides the order, and so does the current row. Neither counts across a gap, in which
+//! an unlogged write may have set the flag.
 
 use super::column_trail::{ABSENT, EXISTENCE, NetChange, PRESENT};
-use crate::engines::audit::reading::columns::ColumnHistory;
 use crate::engines::audit::reading::image::Image;
+use crate::engines::audit::reading::timeline::Timeline;
 
 /// A period of a table's history, identified by the numbers of events that precede it.
 #[derive(Clone, Copy, PartialEq)]
@@ -38,14 +39,13 @@ impl ChangeGroup<'_> {
 #[derive(Clone, Copy, PartialEq)]
 enum Walk {
     Forwards,
-    ForwardsAcrossGaps,
     Backwards,
 }
 
 /// Returns the known starting values of the round trips of each group. `groups` are sorted oldest
 /// first. `live` is called only if the earlier groups leave a value unknown.
 pub fn starts(
-    columns: &ColumnHistory,
+    timeline: &Timeline,
     groups: &[ChangeGroup],
     present: Period,
     live: impl FnOnce() -> Image,
@@ -53,7 +53,7 @@ pub fn starts(
     // Earlier changes have priority over the current row. Otherwise `verify_recording` would accept
     // an unlogged write that sets the flag.
     let earlier = walk(
-        columns,
+        timeline,
         groups.iter(),
         Image::new(),
         present,
@@ -73,17 +73,15 @@ pub fn starts(
         live.insert(EXISTENCE.to_owned(), existence.to_owned());
     }
 
-    // A value from before a gap may be outdated, so it counts only if nothing else is known.
     let mut starts = walk(
-        columns,
-        groups.iter(),
-        Image::new(),
+        timeline,
+        groups.iter().rev(),
+        live,
         present,
-        Walk::ForwardsAcrossGaps,
+        Walk::Backwards,
     );
-    let later = walk(columns, groups.iter().rev(), live, present, Walk::Backwards);
-    for ((start, later), earlier) in starts.iter_mut().zip(later.into_iter().rev()).zip(earlier) {
-        start.extend(later);
+    starts.reverse();
+    for (start, earlier) in starts.iter_mut().zip(earlier) {
         start.extend(earlier);
     }
     starts
@@ -92,13 +90,15 @@ pub fn starts(
 /// Follows `row`, the values known in `period`, through the groups. Returns for each group the
 /// values that the columns of its round trips had when the walk reached it.
 fn walk<'a>(
-    columns: &ColumnHistory,
+    timeline: &Timeline,
     groups: impl Iterator<Item = &'a ChangeGroup<'a>>,
     mut row: Image,
     mut period: Period,
     direction: Walk,
 ) -> Vec<Image> {
-    let is_forwards = direction != Walk::Backwards;
+    let is_forwards = direction == Walk::Forwards;
+    let columns = &timeline.columns;
+    let gaps = timeline.gaps();
     let visit = |group: &ChangeGroup| {
         row = columns.convert(
             std::mem::take(&mut row),
@@ -110,8 +110,17 @@ fn walk<'a>(
         if period.truncations != group.period.truncations {
             row.retain(|_, value| (value == ABSENT) == is_forwards);
         }
-        if period.gaps != group.period.gaps && direction == Walk::Forwards {
-            row.clear();
+        for gap in &gaps[period.gaps.min(group.period.gaps)..period.gaps.max(group.period.gaps)] {
+            if gap.converted.is_empty() {
+                row.clear();
+            }
+            for name in &gap.converted {
+                if let Some(name) =
+                    columns.name(name.clone(), columns.version(gap.at), group.period.version)
+                {
+                    row.remove(&name);
+                }
+            }
         }
         period = group.period;
 

@@ -6,6 +6,7 @@
 //! key at a time. Each migration of the audited columns begins a new, numbered *column version*.
 
 use super::instant::{self, Instant};
+use super::order::UndecidedColumn;
 use super::reader::{HistoryReader, parsed};
 use super::removals::Removals;
 use super::replay::Replay;
@@ -45,6 +46,7 @@ struct RowWithChanges {
     key: EntrySortKey,
     live: Option<LiveRow>,
     changes: Vec<LogEntry>,
+    undecided: Vec<UndecidedColumn>,
 }
 
 struct MergeJoin {
@@ -141,7 +143,7 @@ impl Iterator for MergeJoin {
         }
 
         let reader = &self.reader;
-        order::order(reader, &mut changes, &self.truncations, || match &live {
+        let undecided = order::order(reader, &mut changes, &self.truncations, || match &live {
             Some(row) => row.values.clone(),
             None => live_row::absent(reader),
         });
@@ -149,7 +151,12 @@ impl Iterator for MergeJoin {
             let truncations = changes.iter().filter(|one| one.is_truncation());
             self.truncations = truncations.cloned().collect();
         }
-        Some(RowWithChanges { key, live, changes })
+        Some(RowWithChanges {
+            key,
+            live,
+            changes,
+            undecided,
+        })
     }
 }
 
@@ -159,13 +166,18 @@ FROM pg_class WHERE oid = $1";
 
 /// Returns an error if the caller lacks the privileges to read the table, or if row-level security
 /// applies to the caller.
-pub fn access_error(table: Oid) -> Option<ErrorReport> {
+fn access_error(table: Oid) -> Option<ErrorReport> {
     let access = query::rows(ACCESS, &[table.into()], |row| (row.get(1), row.get(2)));
     match access.first() {
         Some((Some(true), Some(false))) => None,
         Some((Some(true), _)) => Some(error::audit::filtered_rows(&table_name(table))),
         _ => Some(error::audit::unreadable_table(&table_name(table))),
     }
+}
+
+/// Checks whether the caller may read the table, although perhaps not all its rows.
+pub fn may_select(table: Oid) -> bool {
+    query::rows(ACCESS, &[table.into()], |row| row.get(1)) == [Some(true)]
 }
 
 /// Locks a table and its log, and runs `work` under one snapshot of both. Raises an error unless
@@ -213,7 +225,10 @@ pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Im
     let names = lasting_columns(&reader, version);
 
     std::iter::from_fn(move || {
-        for RowWithChanges { key, live, changes } in merge.by_ref() {
+        for RowWithChanges {
+            key, live, changes, ..
+        } in merge.by_ref()
+        {
             let later = &changes[instant.count(&changes)..];
             if later.iter().any(LogEntry::is_truncation) {
                 let reason = "the table was truncated later";
@@ -297,19 +312,26 @@ fn unknown_past_reason(reader: &HistoryReader, at: TimestampWithTimeZone) -> Opt
         return Some("a trigger of the recording is missing or disabled".to_owned());
     }
 
+    (!has_started(reader, at)).then(|| NOT_STARTED.to_owned())
+}
+
+pub const NOT_STARTED: &str = "the first entry of its recording is later";
+
+/// Checks whether the table was audited by `at`. Callers must check for a later note on its start.
+pub fn has_started(reader: &HistoryReader, at: TimestampWithTimeZone) -> bool {
+    let breaks = &reader.timeline.breaks;
     let has_earlier = || {
         let sql = reader.sql(statements::HAS_EARLIER, None);
         reader
             .log
             .with_text_settings(|| query::is_true(&sql, &[at.into()]))
     };
-    let has_started = at.into_inner() >= transaction::start()
+    at.into_inner() >= transaction::start()
         || breaks
             .iter()
             .any(|one| matches!(one.kind, ChangeKind::Start | ChangeKind::Pruned))
         || has_earlier_chain(reader, at)
-        || has_earlier();
-    (!has_started).then(|| "the first entry of its recording is later".to_owned())
+        || has_earlier()
 }
 
 pub fn swap_reason(at: i64) -> String {
@@ -350,6 +372,7 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
                   key,
                   live,
                   mut changes,
+                  undecided,
               }| {
             let Some(key) = key else {
                 changes.retain(LogEntry::is_truncation);
@@ -365,7 +388,14 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
                 .last()
                 .filter(|last| last.moment.is_none() || last.moment >= cut)?;
             let mut replay = Replay::new(&reader, reader.timeline.columns.present());
-            let logged = replay.apply(&changes, false).then_some(replay.values);
+            let has_values = replay.apply(&changes, false);
+            for name in undecided
+                .iter()
+                .filter_map(|one| still_undecided(&reader, one, &changes))
+            {
+                replay.values.remove(&name);
+            }
+            let logged = has_values.then_some(replay.values);
 
             let columns: Vec<_> = match (live, logged) {
                 (Some(live), _) if !latest.exists => live.values.into_keys().collect(),
@@ -393,6 +423,31 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
             (!columns.is_empty()).then(|| (key, latest.id.clone(), columns))
         },
     )
+}
+
+/// Returns the current name of an undecided column, unless one of the later `changes` has set it.
+fn still_undecided(
+    reader: &HistoryReader,
+    column: &UndecidedColumn,
+    changes: &[LogEntry],
+) -> Option<String> {
+    let columns = &reader.timeline.columns;
+    let name_in =
+        |version| columns.name(column.name.clone(), columns.version(column.moment), version);
+    for change in changes
+        .iter()
+        .filter(|one| one.moment > Some(column.moment))
+    {
+        let name = name_in(reader.version_of(change))?;
+        if change
+            .new
+            .as_ref()
+            .is_some_and(|new| new.contains_key(&name))
+        {
+            return None;
+        }
+    }
+    name_in(columns.present())
 }
 
 /// Checks whether logged values contain the whole current primary key. If they predate that key, or

@@ -153,7 +153,7 @@ fn is_pause(reader: &HistoryReader, gap: &HistoryBreak) -> bool {
 
 /// Raises 42501 if row-level security shows the caller some, but not all, of a row's entries.
 /// Replaying only the `visible` ones would produce a wrong row.
-pub fn require_all_visible(audited_row: &AuditedRow, visible: &[LogEntry]) {
+fn require_all_visible(audited_row: &AuditedRow, visible: &[LogEntry]) {
     let log = &audited_row.reader.log;
     if !visible.is_empty()
         && catalog::is_row_security_active(log.table)

@@ -1,4 +1,4 @@
-//! An audit log's option `accepted`, which dismisses warnings of `status()`. For example,
+//! An audit log's option `accepted`, which lists the exceptions to its protections. For example,
 //! `analyst, public.users.token` accepts that the role `analyst` reads all entries, and that the
 //! column `token` is logged although it looks like a secret.
 
@@ -48,4 +48,9 @@ pub fn columns(log: Oid, table: &Table) -> Vec<String> {
 /// Returns the SQL for a hint that adds a role or column to the option.
 pub fn call(log: Oid, item: &str) -> String {
     name_list::call_to_add(log, NAME, item)
+}
+
+/// Like [`call`], for a log that does not exist yet.
+pub fn call_by_name(log: &str, item: &str) -> String {
+    name_list::call_to_add_by_name(log, NAME, item)
 }

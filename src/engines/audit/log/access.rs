@@ -1,5 +1,5 @@
-//! Selects the audit logs that an SQL function works on, and warns about those that the current
-//! user may not use. A user "owns" a log if it has the privileges of the log's owner. A log's
+//! Selects the audit logs that an SQL function works on, and finds those that the current user
+//! may not use. A user "owns" a log if it has the privileges of the log's owner. A log's
 //! auditor is the role in its option `auditor`, which may verify and export it.
 
 use super::setup::auditor;
@@ -33,19 +33,19 @@ pub fn owned(log: Option<Regclass>) -> Vec<Oid> {
 }
 
 /// Returns `log`, which the current user must own, or else all of that user's logs. In the second
-/// case, warns that the erasure skips each other log that has erasable columns, or raises an error
-/// if it would skip them all.
-pub fn owned_for_erasure(log: Option<Regclass>) -> Vec<Oid> {
+/// case, also returns the other logs that have erasable columns, which an erasure has to skip.
+/// Raises an error if it would skip them all.
+pub fn owned_for_erasure(log: Option<Regclass>) -> (Vec<Oid>, Vec<Oid>) {
     let has_people =
         |other: &Oid| Log::look_up(*other).is_ok_and(|other| !other.spec.erasable.is_empty());
+    let mut skipped = Vec::new();
     if log.is_none() {
-        let erasable: Vec<_> = find::all().into_iter().filter(has_people).collect();
-        for other in erasable.iter().filter(|other| !owns(**other)) {
-            warn_of_erasure(*other);
-        }
-        require_any_owned(&erasable);
+        skipped = find::all().into_iter().filter(has_people).collect();
+        require_any_owned(&skipped);
+        skipped.retain(|other| !owns(*other));
+        skipped.iter().copied().for_each(warn_of_erasure);
     }
-    owned(log)
+    (owned(log), skipped)
 }
 
 /// Raises 42501 if an erasure would skip all of `logs`, because a program would take its empty
@@ -67,27 +67,23 @@ pub fn is_in_trigger() -> bool {
 }
 
 pub fn warn_of_erasure(log: Oid) {
-    error::audit::log_left_out(&table_name(log), &owner_name(log), "erasure")
-        .report(PgLogLevel::WARNING);
+    error::audit::log_left_out(&table_name(log), &owner_name(log)).report(PgLogLevel::WARNING);
 }
 
-/// Returns `log`, whose owner or auditor the current user must be. Without `log`, returns all logs
-/// that the user owns or audits, and warns that `work`, such as "checkpoint", excludes the others.
-pub fn auditable(log: Option<Regclass>, work: &str) -> Vec<Oid> {
+/// Returns `log`, whose owner or auditor the current user must be.
+pub fn auditable(log: Regclass) -> Oid {
+    if may_audit(log.oid()) || is_audited_table_but_no_log(log.oid()) {
+        return Log::open(log.oid()).table;
+    }
+    owned(Some(log))[0]
+}
+
+/// Returns [`auditable`] `log`, or else all logs that the user owns or audits. In the second case,
+/// also returns the other logs.
+pub fn all_auditable(log: Option<Regclass>) -> (Vec<Oid>, Vec<Oid>) {
     match log {
-        Some(named) if may_audit(named.oid()) || is_audited_table_but_no_log(named.oid()) => {
-            vec![Log::open(named.oid()).table]
-        }
-        Some(_) => owned(log),
-        None => {
-            let (auditable, others): (Vec<_>, Vec<_>) =
-                find::all().into_iter().partition(|log| may_audit(*log));
-            for other in others {
-                error::audit::log_not_audited(&table_name(other), &owner_name(other), work)
-                    .report(PgLogLevel::WARNING);
-            }
-            auditable
-        }
+        Some(log) => (vec![auditable(log)], Vec::new()),
+        None => find::all().into_iter().partition(|log| may_audit(*log)),
     }
 }
 
@@ -98,7 +94,7 @@ fn is_audited_table_but_no_log(table: Oid) -> bool {
     Log::look_up(table).is_err() && find::log_name_of(table).is_some()
 }
 
-fn owner_name(log: Oid) -> String {
+pub fn owner_name(log: Oid) -> String {
     query::values::<String>(
         "SELECT relowner::regrole::text FROM pg_class WHERE oid = $1",
         &[log.into()],

@@ -26,6 +26,7 @@ pub mod options;
 pub mod owner_indexes;
 pub mod personal;
 pub mod proof;
+pub mod readers;
 pub mod removal;
 pub mod sealing;
 pub mod setup;

@@ -80,7 +80,11 @@ pub fn columns(log: Oid, option: &str) -> Vec<(Oid, String)> {
 /// Returns the SQL for a hint that adds an item to the list. The SQL reads the list when it runs,
 /// so several hints can run in any order without overwriting each other.
 pub fn call_to_add(log: Oid, option: &str, item: &str) -> String {
-    let log = quote_literal(&table_name(log));
+    call_to_add_by_name(&table_name(log), option, item)
+}
+
+pub fn call_to_add_by_name(log: &str, option: &str, item: &str) -> String {
+    let log = quote_literal(log);
     let item = quote_literal(item);
     let list = format!("SELECT value FROM community_core.options({log}) WHERE name = '{option}'");
     format!(

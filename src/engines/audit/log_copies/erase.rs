@@ -26,14 +26,15 @@ use std::rc::Rc;
 /// Which of the rows that have had a key are erased.
 #[derive(Clone, Copy, PartialEq)]
 pub enum KeyHolders {
+    /// All rows under this key, and the last of them under its former keys.
     All,
     /// Only the last row, but also under its former keys.
     Last,
 }
 
-/// Returns the number of the row's entries that were erased, and the number that still have values.
-/// `log` limits the erasure to one log. Raises an error if a log defers erasures for a legal hold.
-pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, i64) {
+/// Returns the number of the row's entries that were erased, and the number that still have values,
+/// which is unknown if another role's log was skipped. `log` limits the erasure to one log. Raises an error if a log defers erasures for a legal hold.
+pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, Option<i64>) {
     audited_tables::refuse_partition(table, log);
     let readers = match log {
         Some(_) => vec![HistoryReader::of(table, log)],
@@ -50,13 +51,14 @@ pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, i64) {
     }
     let logs: Vec<_> = readers.iter().map(|reader| reader.log.table).collect();
     access::require_any_owned(&logs);
-    let counts = erase_records(&readers, &[key.to_owned()], KeyHolders::All);
+    let (erased, kept) = erase_records(&readers, &[key.to_owned()], KeyHolders::All);
+    let is_complete = logs.into_iter().all(access::owns);
 
     if let Some(reader) = readers.into_iter().find(|reader| reader.is_current_log) {
         let row = spelling::as_in_table(AuditedRow::new(reader, key));
         repetition::erase_rows_at_commit(table, row.key.ids);
     }
-    counts
+    (erased, is_complete.then_some(kept))
 }
 
 /// Erases the rows with these `keys` from each reader's log. Returns the numbers of erased entries
@@ -86,7 +88,10 @@ pub fn erase_records(
         let logged = LoggedTable::of(reader.clone());
         let mut ids: Vec<_> = records.iter().flat_map(|row| row.key.ids.clone()).collect();
         let last = match holders {
-            KeyHolders::All => LastRows::default(),
+            KeyHolders::All => LastRows {
+                under_former_keys: LastRows::read(&logged, &ids).under_former_keys,
+                ..LastRows::default()
+            },
             KeyHolders::Last => LastRows::read(&logged, &ids),
         };
         // A row that began in this log has no entries under a previous primary key or in older logs.
@@ -97,6 +102,16 @@ pub fn erase_records(
             earlier.entry(key).or_default().extend(entries);
         }
         let spared = &last.of_earlier_rows;
+        // An UPDATE of the key is listed under both keys, but must be counted once.
+        if !earlier.is_empty() {
+            let mut counted: BTreeSet<_> = records
+                .iter()
+                .flat_map(|row| own_entries(row, spared))
+                .collect();
+            for entries in earlier.values_mut() {
+                entries.retain(|id| counted.insert(id.clone()));
+            }
+        }
 
         if postponed::defers_erasures(&reader.log) {
             records.iter().for_each(|row| postpone(row, spared));

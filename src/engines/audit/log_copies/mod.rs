@@ -33,12 +33,13 @@ pub use super::spec::key_columns;
 use self::erase::KeyHolders;
 use self::logged_table::LoggedTable;
 use super::history::reader::HistoryReader;
+use super::log::accepted;
 use super::reading::key;
 use super::spec::{AuditLog, Recording};
 use crate::attachment::literal::{document, text_array};
 use crate::attachment::table::Table;
-use crate::attachment::{store, trigger};
-use crate::pg::catalog::{lookup, quote_literal};
+use crate::attachment::{secrets, store, trigger};
+use crate::pg::catalog::{lookup, quote_ident, quote_literal};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
 use std::cell::OnceCell;
@@ -159,10 +160,18 @@ impl AuditedTable {
         } else {
             format!("exclude => {}", text_array(others))
         };
-        Some(format!(
-            "audit_changes({}, {arguments})",
-            self.table.literal()
-        ))
+        let call = format!("audit_changes({}, {arguments})", self.table.literal());
+        if !self.spec.secrets.contains(column)
+            && !secrets::suspects(self.table.oid, &[]).contains(column)
+        {
+            return Some(call);
+        }
+
+        // A column that looks secret stays excluded unless the log accepts it.
+        let item = format!("{}.{}", self.table.name, quote_ident(column));
+        let acceptance = accepted::call(self.log()?.oid, &item);
+        let acceptance = acceptance.strip_prefix("SELECT community_core.")?;
+        Some(format!("{acceptance}; SELECT community_core.{call}"))
     }
 
     /// Describes the table's entries in its current log and in each log that it used before. Raises

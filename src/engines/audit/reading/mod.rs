@@ -3,7 +3,8 @@
 //!
 //! [`layout`] replaces the placeholders in those queries with the log's actual columns. [`entry`]
 //! parses the resulting entries (rows of the log), and [`image`] the JSON rows in them. [`key`]
-//! converts primary keys and actors to the text that entries store.
+//! converts primary keys and actors to the text that entries store. [`settings`] recognizes the rows
+//! whose values are secrets.
 //!
 //! Entries use the table and column names of their time. Migrations are recorded in the log as
 //! metadata, which `log/notes.rs` caches. From these notes, each table in a log's [`scope`] gets a
@@ -16,4 +17,5 @@ pub mod key;
 pub mod layout;
 pub mod names;
 pub mod scope;
+pub mod settings;
 pub mod timeline;

@@ -156,6 +156,14 @@ impl Timeline {
         cuts.max_by_key(|cut| cut.at)
     }
 
+    /// Returns the breaks after which changes may be missing from the log, oldest first.
+    pub fn gaps(&self) -> Vec<&HistoryBreak> {
+        let mut gaps: Vec<_> = self.breaks.iter().collect();
+        gaps.retain(|one| matches!(one.kind, ChangeKind::Gap | ChangeKind::Pruned));
+        gaps.sort_by_key(|one| one.at);
+        gaps
+    }
+
     /// Returns the breaks after `moment` (all, for `None`), latest note first. Omits those that
     /// only converted the values of specific columns.
     pub fn breaks_since(&self, moment: Option<i64>) -> impl Iterator<Item = &HistoryBreak> {

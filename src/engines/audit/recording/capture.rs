@@ -43,7 +43,7 @@ use std::rc::Rc;
 /// A statement with more transition rows (old plus new) writes bulk entries, subject to
 /// [`EntrySql::allows_bulk_entries`].
 const BULK_THRESHOLD: i64 = 100_000;
-/// The target size of a bulk entry's array of images. An entry covers 10,000 rows, or fewer if that
+/// The target size of the text of a bulk entry's images. An entry covers 10,000 rows, or fewer if that
 /// many copies of the statement's largest image would exceed this size.
 const BULK_BYTES: usize = 16_000_000;
 
@@ -162,16 +162,16 @@ impl Recorder {
         let variant = InsertVariant {
             is_single_row: operation == Operation::Truncate,
             is_retention,
+            is_bulk: rows > BULK_THRESHOLD && entry_sql.allows_bulk_entries(),
         };
-        let is_bulk = rows > BULK_THRESHOLD && entry_sql.allows_bulk_entries();
-        let is_ordinary = !is_bulk && !is_retention && !variant.is_single_row;
+        let is_ordinary = !variant.is_bulk && !is_retention && !variant.is_single_row;
         if is_ordinary && self.write_each_directly(trigger, user) {
             return;
         }
 
         with_argument_rows(&self.inputs.types, |changed| {
             let mut largest = 1;
-            self.inputs.each(trigger, is_retention, |inputs, size| {
+            self.inputs.each(trigger, variant, |inputs, size| {
                 changed.add(&inputs);
                 largest = size.max(largest);
                 ControlFlow::Continue(())
@@ -184,7 +184,7 @@ impl Recorder {
                 query::connect(|connection| {
                     changed.register(connection, ROWS);
                     let arguments = arguments(user, self.has_non_uuid_actors);
-                    let sql = if is_bulk {
+                    let sql = if variant.is_bulk {
                         entry_sql
                             .insert_bulk(variant, (BULK_BYTES / largest).clamp(1, 10_000) as i64)
                     } else if is_ordinary {
@@ -201,19 +201,20 @@ impl Recorder {
     /// Logs a statement that changed one row. The row's values are passed as parameters, which is
     /// cheaper than passing a relation. A simple log is written without starting an executor.
     fn write_one(&self, trigger: &PgTrigger, user: Option<pgrx::Uuid>) {
-        self.inputs.each(trigger, false, |of_row, _| {
-            let shared = arguments(user, self.has_non_uuid_actors);
-            let inputs: Vec<_> = shared.into_iter().chain(of_row).collect();
-            let direct = self.direct.as_ref();
-            let write =
-                |entry: &DirectEntry| entry.write(&self.erasable, |insert| _ = insert(&inputs));
-            if !direct.is_some_and(write) {
-                with_settings(&[SAFE_SEARCH_PATH], || {
-                    query::execute(&self.insert_one, &inputs)
-                });
-            }
-            ControlFlow::Continue(())
-        })
+        self.inputs
+            .each(trigger, InsertVariant::default(), |of_row, _| {
+                let shared = arguments(user, self.has_non_uuid_actors);
+                let inputs: Vec<_> = shared.into_iter().chain(of_row).collect();
+                let direct = self.direct.as_ref();
+                let write =
+                    |entry: &DirectEntry| entry.write(&self.erasable, |insert| _ = insert(&inputs));
+                if !direct.is_some_and(write) {
+                    with_settings(&[SAFE_SEARCH_PATH], || {
+                        query::execute(&self.insert_one, &inputs)
+                    });
+                }
+                ControlFlow::Continue(())
+            })
     }
 
     /// Logs each changed row without an executor. Returns false, and writes nothing, if the log needs
@@ -224,14 +225,15 @@ impl Recorder {
         };
         let shared = arguments(user, self.has_non_uuid_actors);
         direct.write(&self.erasable, |insert| {
-            self.inputs.each(trigger, false, |of_row, _| {
-                let inputs: Vec<_> = shared
-                    .iter()
-                    .map(typed_datum::shared)
-                    .chain(of_row)
-                    .collect();
-                insert(&inputs)
-            })
+            self.inputs
+                .each(trigger, InsertVariant::default(), |of_row, _| {
+                    let inputs: Vec<_> = shared
+                        .iter()
+                        .map(typed_datum::shared)
+                        .chain(of_row)
+                        .collect();
+                    insert(&inputs)
+                })
         })
     }
 
@@ -266,12 +268,12 @@ impl Recorder {
 
         let people = PersonColumns::of(table, &recording, &log);
         let entry_sql = EntrySql::new(table, &recording, &people.owners, &log, operation);
-        let inputs = RowInputs::new(table, entry_sql, &recording);
+        let inputs = RowInputs::new(table, entry_sql, &recording, log.table);
         let shared = arguments(None, false).map(|argument| argument.oid());
         let with_row = [&shared[..], &inputs.types].concat();
         let insert_one = inputs.entry_sql.insert(InsertVariant {
             is_single_row: true,
-            is_retention: false,
+            ..InsertVariant::default()
         });
 
         Recorder {

@@ -48,6 +48,8 @@ pub struct InsertVariant {
     /// A retention policy is deleting or overwriting the rows, so the entries must not preserve the
     /// removed values.
     pub is_retention: bool,
+    /// One entry covers many rows.
+    pub is_bulk: bool,
 }
 
 /// A value that the INSERT gets for each changed row.
@@ -412,9 +414,15 @@ impl EntrySql {
             .iter()
             .map(|(field, _)| quote_ident(&field.name))
             .collect();
-        let values = values
-            .zip(&self.fields)
-            .map(|(value, (field, _))| format!("({value})::{}", field.type_name));
+        let values = values.zip(&self.fields).map(|(value, (field, source))| {
+            // An explicit cast to `varchar(n)` cuts a value, whereas its assignment raises 22001.
+            // No erasure could find a cut actor or key.
+            if field.is_text && (source.is_key() || *source == Source::User) {
+                format!("({value})::text")
+            } else {
+                format!("({value})::{}", field.type_name)
+            }
+        });
         let values = values.chain(bulk_ids.map(str::to_owned));
         if bulk_ids.is_some() {
             columns.push(BULK_IDS.to_owned());

@@ -56,6 +56,7 @@ impl FeatureSpec for Recording {
         }
 
         secrets::follow(names, &mut self.accepted);
+        secrets::follow(names, &mut self.secrets);
         // `leaked` lists columns whose excluded values reached the log. Update their names after a
         // rename, but keep the name of a dropped column, because its values are still in the log.
         for name in &mut self.leaked {
@@ -169,6 +170,8 @@ impl FeatureHooks for Recording {
 
         let erasable = if self.erasable {
             ", erasable => true"
+        } else if self.is_permanent {
+            ", erasable => false"
         } else {
             ""
         };
@@ -203,7 +206,6 @@ impl FeatureHooks for Recording {
 
     fn after_ddl(&self, table: &Table) {
         follow::after(table.oid);
-        super::secrets::warn_after_migration(table, self);
     }
 
     fn accept_secrets(&mut self, table: &Table) {

@@ -6,6 +6,7 @@
 //! audit triggers' INSERTs cannot be planned is rejected.
 
 use super::description::TableDescription;
+use super::new_secrets::FormerSecrets;
 use super::{bounds, gap, key, leaks, mapping, setup};
 use crate::attachment::feature::DdlChange;
 use crate::attachment::partitions::is_empty;
@@ -21,7 +22,7 @@ use crate::pg::catalog;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::context::message_start;
 use crate::pg::query::Snapshot;
-use crate::pg::trees::ddl_command::{DdlAction, DdlCommand, DdlTarget};
+use crate::pg::trees::ddl_command::{DdlAction, DdlCommand, DdlTarget, UsingCast};
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use std::cell::RefCell;
@@ -32,8 +33,10 @@ struct StateBeforeDdl {
     /// a failed statement has left behind.
     message: pg_sys::TimestampTz,
     description: TableDescription,
+    secrets: FormerSecrets,
     /// The columns whose values the statement recomputes, as with `USING total * 100`.
     rewritten: Vec<String>,
+    casts: Vec<UsingCast>,
     identity: TableIdentity,
     partitions: Vec<(Oid, RelationName)>,
     /// The SQL constraint of each partition that the statement may drop or detach, after which it
@@ -57,7 +60,9 @@ pub fn before(table: Oid) {
     let before = Snapshot::Latest.run(|| StateBeforeDdl {
         message: message_start(),
         description: TableDescription::of(table, &found),
+        secrets: FormerSecrets::of(&Table::existing(table), &found),
         rewritten: Vec::new(),
+        casts: Vec::new(),
         identity: TableIdentity::of(&relation),
         partitions: partitions(table),
         bounds: HashMap::new(),
@@ -130,6 +135,7 @@ pub fn step(recording: &Recording, step: &DdlChange) {
         _ => BEFORE.with_borrow_mut(|all| {
             if let Some(before) = all.get_mut(&step.table.oid) {
                 before.rewritten = step.command.rewritten.clone();
+                before.casts = step.command.casts.clone();
             }
         }),
     }
@@ -140,11 +146,14 @@ pub fn step(recording: &Recording, step: &DdlChange) {
 pub fn after(table: Oid) {
     let before = BEFORE.with_borrow_mut(|all| all.remove(&table));
     let before = before.filter(|before| before.message == message_start());
-    let (Some(before), Some(mut found)) = (before, store::read::<Recording>(table)) else {
+    let (Some(mut before), Some(mut found)) = (before, store::read::<Recording>(table)) else {
         return;
     };
 
     let relation = catalog::open(table);
+    before
+        .secrets
+        .exclude_new(&Table::existing(table), &mut found);
     let had_key = !before.description.key.is_empty() || !found.dropped_key.is_empty();
     key::update_dropped_key(table, &mut found, &before.description.key);
 
@@ -153,6 +162,8 @@ pub fn after(table: Oid) {
         require_room_for_strings(&relation, &before.types);
     }
     let now = TableDescription::of(table, &found);
+    let changed_by_casts = now.changed_by_casts(&before.description, &before.casts);
+    before.rewritten.extend(changed_by_casts);
     if found.erasable && had_key && !now.has_key_of(&before.description, &before.rewritten) {
         key::require_erasable(&relation, &found);
         require_casts(&relation);

@@ -14,14 +14,13 @@ use crate::engines::audit::log::personal::PersonalColumn;
 use crate::engines::audit::log::proof::entries;
 use crate::engines::audit::log::proof::scope::ProofScope;
 use crate::engines::audit::log::sealing::{seal, seal_shape};
-use crate::engines::audit::log::setup::create;
+use crate::engines::audit::log::setup::columns;
 use crate::engines::audit::log::shape::constant_defaults;
 use crate::engines::audit::log::{KeyType, Log};
 use crate::engines::audit::recording::follow::{require_casts, types};
 use crate::engines::audit::recording::{self};
 use crate::engines::audit::source::Source;
 use crate::error;
-use crate::pg::catalog::defaults;
 use crate::pg::catalog::types;
 use crate::pg::context::message_start;
 use crate::pg::query::{self, Snapshot};
@@ -45,6 +44,8 @@ struct LogDescription {
     /// The columns that every INSERT must supply, because they are NOT NULL without a default.
     required: Vec<String>,
     not_null: Vec<String>,
+    /// The sentences that describe unsuitable columns. A migration must add none.
+    defects: Vec<String>,
     /// The SQL of each default that is a constant or a supported call (quoted, as in `'now()'`), by
     /// column. If DDL drops one from a NOT NULL column, the recordings supply that value.
     defaults: BTreeMap<String, String>,
@@ -114,7 +115,16 @@ fn describe(log: &Log) -> LogDescription {
         }
     }
 
+    let mut defects = Vec::new();
+    for (column, reason) in columns::unerasable(log) {
+        defects.push(format!("the erasable column {column} {reason}"));
+    }
+    for time in columns::imprecise_times(log) {
+        defects.push(format!("column {} must keep microseconds", time.name));
+    }
+
     LogDescription {
+        defects,
         name: log.name(),
         key: log.spec.key.clone(),
         key_type: log.key_type(),
@@ -168,8 +178,11 @@ fn follow_log(log: &Log, before: &LogDescription) {
     if (&now.key, now.key_type) != (&before.key, before.key_type) {
         refuse(log, &format!("the seals refer to its key {}", before.key));
     }
+    if let Some(defect) = now.defects.iter().find(|one| !before.defects.contains(one)) {
+        refuse(log, defect);
+    }
     if now.columns != before.columns || now.not_null != before.not_null {
-        attempt(|| create::check_columns(&catalog::open(log.table), &log.spec))
+        attempt(|| columns::check_columns(&catalog::open(log.table), &log.spec))
             .unwrap_or_else(|failure| refuse(log, &message(&failure)));
     }
     if (may_differ || now.columns != before.columns) && log.has_entries() {
@@ -225,24 +238,6 @@ fn follow_columns(log: &Log, before: &[PersonalColumn], may_differ: bool) {
     for (index, column) in log.columns.iter().enumerate() {
         if before.iter().any(|known| known.is_like(column)) {
             continue;
-        }
-
-        let inputs = catalog::columns::named(log.table, &column.name)
-            .map(|one| defaults::inputs(log.table, &one));
-        let is_erasable = |name: &String| {
-            log.spec
-                .erasable
-                .iter()
-                .any(|path| path.split('.').next() == Some(name))
-        };
-        if let Some(source) = inputs.unwrap_or_default().into_iter().find(is_erasable) {
-            refuse(
-                log,
-                &format!(
-                    "an erasure of {source} would change the generated column {}",
-                    column.name
-                ),
-            );
         }
 
         added.insert(

@@ -16,9 +16,8 @@ use pgrx::pg_sys::{self, Oid};
 /// is never hashed (see `ImageColumn::size`).
 pub const LARGE: usize = 1_000_000;
 
-/// An upper bound on the compression ratio of pglz and lz4. A value that is stored in fewer than
-/// `LARGE / BEST_COMPRESSION` bytes cannot have been large before its compression.
-const BEST_COMPRESSION: usize = 256;
+/// An uncompressed value that is stored in fewer bytes is never logged as its hash.
+const SMALL: usize = 1_500;
 
 /// Matches an escaped backslash or a complete surrogate pair in JSON text. They are removed first,
 /// so that they are not mistaken for escapes that `jsonb` rejects.
@@ -77,9 +76,16 @@ impl ImageColumn {
 
     /// Returns SQL for the object that replaces a large value of row `r`.
     pub fn hash(&self) -> String {
-        let bytes = &self.bytes;
+        hash_of(&self.bytes)
+    }
+
+    /// Returns a query for the object that replaces the value $1. It prints the value only once.
+    pub fn hash_query(&self) -> String {
         format!(
-            "jsonb_build_object('sha256', encode(sha256({bytes}), 'hex'), 'length', octet_length({bytes}))"
+            "SELECT {} FROM (SELECT {} AS bytes FROM (SELECT $1 AS {}) r OFFSET 0) printed",
+            hash_of("printed.bytes"),
+            self.bytes,
+            self.quoted
         )
     }
 
@@ -143,6 +149,12 @@ impl ImageColumn {
     }
 }
 
+fn hash_of(bytes: &str) -> String {
+    format!(
+        "jsonb_build_object('sha256', encode(sha256({bytes}), 'hex'), 'length', octet_length({bytes}))"
+    )
+}
+
 /// Returns the table's audited columns in the order of `jsonb` keys: by length, then bytewise.
 pub fn columns(table: Oid, recording: &Recording) -> Vec<ImageColumn> {
     let mut columns = recording.image_columns(table);
@@ -185,8 +197,8 @@ pub fn json_null_of(image: &str, column: &str) -> String {
 /// Returns SQL for an object with other forms in which entries may store the values of row `r`, so
 /// that a comparison with the log does not report them as changed:
 ///
-/// - the hash of a compressed value. A 2 MB `jsonb` may have been hashed when it was written,
-///   although its stored size is now below the limit;
+/// - the hash of a value whose stored size is below the limit. A 2 MB `jsonb` may have been
+///   compressed since, and a small one may be too deep or have too long a text;
 /// - the GeoJSON of a geometry, which older releases always logged.
 fn other_forms(columns: &[ImageColumn]) -> String {
     let geojson = |column: &ImageColumn| {
@@ -198,9 +210,8 @@ fn other_forms(columns: &[ImageColumn]) -> String {
     };
     let hash = |column: &ImageColumn| {
         Some(format!(
-            " || CASE WHEN {size} > {} AND pg_column_compression(r.{quoted}) IS NOT NULL
+            " || CASE WHEN {size} > {SMALL} OR pg_column_compression(r.{quoted}) IS NOT NULL
                       THEN jsonb_build_object({}, {}) ELSE '{{}}' END",
-            LARGE / BEST_COMPRESSION,
             quote_literal(&column.name),
             column.hash(),
             size = column

@@ -51,10 +51,7 @@ pub fn check(table: &PgRelation, log: &Log, recording: &Recording) {
     }
 
     let fields = fields(log);
-    let mut key = TableIdentity::of(table).key;
-    if key.iter().any(|column| recording.exclude.contains(column)) {
-        key.clear();
-    }
+    let key = logged_key(table, recording);
 
     for (column, source) in &recording.mapping {
         let Some(field) = fields.iter().find(|field| field.name == *column) else {
@@ -81,9 +78,20 @@ pub fn check(table: &PgRelation, log: &Log, recording: &Recording) {
             field.name
         ));
     }
-    if recording.erasable {
-        check_erasable(log, recording, &key);
+    if recording.erasable
+        && let Some(reason) = obstacle_to_erasure(table, log, recording)
+    {
+        error::raise(error::audit::records_not_erasable(&log.name(), &reason));
     }
+}
+
+/// Returns the columns of the primary key, or none if one of them is excluded.
+fn logged_key(table: &PgRelation, recording: &Recording) -> Vec<String> {
+    let mut key = TableIdentity::of(table).key;
+    if key.iter().any(|column| recording.exclude.contains(column)) {
+        key.clear();
+    }
+    key
 }
 
 /// Checks for `text`, `varchar`, `char` or a domain over them. They need special checks, because a
@@ -265,23 +273,22 @@ fn check_constant(log: &Log, field: &InsertColumn, value: &str) {
     }
 }
 
-fn check_erasable(log: &Log, recording: &Recording, key: &[String]) {
-    let refuse =
-        |reason: &str| error::raise(error::audit::records_not_erasable(&log.name(), reason));
+/// Returns the reason why the entries of `recording` cannot be erasable, if there is one.
+pub fn obstacle_to_erasure(table: &PgRelation, log: &Log, recording: &Recording) -> Option<String> {
     let kind = recording
         .column_of(&[Source::Key])
         .and_then(|column| log.kind(column));
-    if key.is_empty()
+    if logged_key(table, recording).is_empty()
         || !matches!(
             kind,
             Some(ValueFormat::Uuid | ValueFormat::Text | ValueFormat::Integer)
         )
     {
-        refuse("no column records the primary key of the row");
+        return Some("no column records the primary key of the row".to_owned());
     }
-    for (column, source) in &recording.mapping {
-        if source.is_image() && !log.spec.erasable.contains(column) {
-            refuse(&format!("column {column} is not erasable"));
-        }
-    }
+
+    let mut fields = recording.mapping.iter();
+    let (column, _) =
+        fields.find(|(column, source)| source.is_image() && !log.spec.erasable.contains(column))?;
+    Some(format!("column {column} is not erasable"))
 }

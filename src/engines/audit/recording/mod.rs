@@ -11,7 +11,8 @@
 //!
 //! **Migrations.** [`follow`] compares the table's [`description`] and [`key`] before and after
 //! DDL. [`gap`] records what the entries do not show in a note, which is metadata in the log.
-//! [`follow_log`] handles DDL on the log itself, which must keep the triggers working.
+//! `new_secrets` excludes added secrets. [`follow_log`] handles DDL on the log itself, which must
+//! keep the triggers working.
 //!
 //! This file lists the caller's recordings, and checks or recreates their triggers.
 
@@ -29,6 +30,7 @@ pub mod images;
 pub mod key;
 pub mod leaks;
 pub mod mapping;
+mod new_secrets;
 pub mod options;
 mod person_columns;
 mod row_inputs;

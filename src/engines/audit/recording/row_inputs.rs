@@ -2,10 +2,12 @@
 //! columns that the log copies, and the images (the audited columns as `jsonb`, before and after
 //! the change). Each changed row becomes an entry, which is a row of the log.
 
-use super::entry_sql::{EntrySql, Input};
+use super::entry_sql::{EntrySql, Input, InsertVariant};
 use super::images::LARGE;
 use super::unfit_json::{self, JsonProbe};
+use crate::engines::audit::log::accepted;
 use crate::engines::audit::operation::Operation;
+use crate::engines::audit::reading::settings::{SettingColumns, is_secret_name};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
@@ -13,6 +15,7 @@ use crate::pg::catalog;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::query::{self, Statement};
 use crate::pg::rows::changed_rows::{ChangedRow, RowSide, each_changed_row};
+use crate::pg::rows::jsonb_extent::JsonbExtent;
 use crate::pg::rows::row::StoredColumn;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::rows::transition_tables::count_rows;
@@ -21,11 +24,27 @@ use pgrx::prelude::*;
 use std::cell::LazyCell;
 use std::ops::ControlFlow;
 
+/// A value is logged as its hash if its text would have more bytes, or if it has more levels. A
+/// dump prints each entry as one text of at most 1 GB, and a restore parses it by recursion.
+const MAX_VALUE: JsonbExtent = JsonbExtent {
+    text: 32_000_000,
+    depth: 1_000,
+};
+/// The limit for the text of all values of a row. An entry can have four images.
+const MAX_IMAGE_TEXT: usize = 200_000_000;
+/// An image of at most this many stored bytes cannot reach [`MAX_VALUE`], because a number of
+/// 147,456 characters takes 12 bytes, and a level 8.
+const UNMEASURED: usize = 2_048;
+
 pub struct RowInputs {
     pub entry_sql: EntrySql,
     /// The SQL type of each input, in the order of `entry_sql.inputs`. An image is `jsonb`.
     pub types: Vec<pg_sys::Oid>,
+    /// The audited columns, followed by those that name a setting.
     stored: Vec<StoredColumn>,
+    /// For each audited column, whether it is the value of a setting, which may be a secret.
+    is_setting: Vec<bool>,
+    log: pg_sys::Oid,
     is_key: Vec<bool>,
     /// For each audited column, whether it references the person who owns the row, as `author_id`
     /// does.
@@ -41,11 +60,18 @@ pub struct RowInputs {
 }
 
 impl RowInputs {
-    pub fn new(table: &pgrx::PgRelation, entry_sql: EntrySql, recording: &Recording) -> RowInputs {
+    pub fn new(
+        table: &pgrx::PgRelation,
+        entry_sql: EntrySql,
+        recording: &Recording,
+        log: pg_sys::Oid,
+    ) -> RowInputs {
         let columns = &entry_sql.columns;
-        let stored: Vec<_> = columns
-            .iter()
-            .map(|column| catalog::stored_column(&catalog::column(table, &column.name)))
+        let settings = SettingColumns::of(table.oid(), recording, log);
+        let audited = columns.iter().map(|column| &column.name);
+        let stored: Vec<_> = audited
+            .chain(&settings.names)
+            .map(|name| catalog::stored_column(&catalog::column(table, name)))
             .collect();
         let are_among = |names: &[String]| {
             columns
@@ -79,6 +105,8 @@ impl RowInputs {
                 recording.erasable && recording.dropped_key == [column.name.as_str()]
             }),
             is_owner: are_among(&entry_sql.owners),
+            is_setting: are_among(&settings.values),
+            log,
             probes: unfit_json::probes(&entry_sql),
             is_key,
             stored,
@@ -87,12 +115,12 @@ impl RowInputs {
     }
 
     /// Passes the inputs of each changed row to `take`, with the size of its largest image. Skips
-    /// updated rows in which no audited column changed. If `is_retention`, a retention policy is
-    /// removing values, and the images omit them. `take` can end the iteration.
+    /// updated rows in which no audited column changed. That size is the one of the image's text if
+    /// `variant` is for bulk entries. `take` can end the iteration.
     pub fn each(
         &self,
         trigger: &PgTrigger,
-        is_retention: bool,
+        variant: InsertVariant,
         mut take: impl FnMut(Vec<DatumWithOid>, usize) -> ControlFlow<()>,
     ) {
         let unfit = LazyCell::new(|| {
@@ -103,13 +131,18 @@ impl RowInputs {
         });
         let is_update = self.entry_sql.operation == Operation::Update;
 
+        let is_retention = variant.is_retention;
+        let audited = self.is_key.len();
+
         let mut has_ended = false;
         each_changed_row(trigger, &self.stored, |row| {
             if has_ended {
                 return;
             }
-            let changed: Vec<_> = (0..self.stored.len())
-                .map(|place| !is_update || row.is_changed(place))
+            let is_secret_row = self.stored.len() > audited && self.is_secret_setting(row);
+            let is_secret = |place: usize| is_secret_row && self.is_setting[place];
+            let changed: Vec<_> = (0..audited)
+                .map(|place| !is_update || !is_secret(place) && row.is_changed(place))
                 .collect();
             if is_update && !changed.contains(&true) {
                 return;
@@ -120,22 +153,99 @@ impl RowInputs {
 
             let mut largest = 0;
             let inputs = self.entry_sql.inputs.iter().map(|input| match input {
+                Input::Value(_, place) if is_secret(*place) => row.null(*place),
                 Input::Value(side, place) => row.argument(*side, *place),
                 Input::Image(side, source) => {
-                    let places = self.columns_in_image(source, &changed, is_retention);
+                    let mut places = self.columns_in_image(source, &changed, is_retention);
+                    if is_secret_row {
+                        places.retain(|place| !is_secret(*place));
+                    }
                     if places.is_empty() && (is_update || is_retention) {
                         return None::<StoredJsonb>.into();
                     }
-                    let (image, size) = row.image(*side, &places, |place| {
-                        self.converted(row, *side, place, || &unfit)
-                    });
+                    let convert = |place| self.converted(row, *side, place, || &unfit);
+                    let (image, stored) = row.image(*side, &places, convert);
+                    if stored.size() <= UNMEASURED && !variant.is_bulk {
+                        return image;
+                    }
+                    let (shortened, size) = self.shortened(row, *side, &places, &stored, convert);
                     largest = size.max(largest);
-                    image
+                    shortened.unwrap_or(image)
                 }
             });
             let inputs = inputs.collect();
             has_ended = take(inputs, largest).is_break();
         });
+    }
+
+    /// Checks whether the row is named like a secret, before or after its change. Raises an error if
+    /// its value is in the primary key, which an entry cannot omit.
+    fn is_secret_setting(&self, row: &ChangedRow) -> bool {
+        let audited = self.is_key.len();
+        let is_secret = (audited..self.stored.len()).any(|place| {
+            let mut texts = [RowSide::Old, RowSide::New]
+                .into_iter()
+                .filter_map(|side| row.text(side, place));
+            texts.any(|text| is_secret_name(&text))
+        });
+
+        if is_secret
+            && let Some(place) = (0..audited).find(|&i| self.is_setting[i] && self.is_key[i])
+        {
+            let EntrySql { table, columns, .. } = &self.entry_sql;
+            let table = catalog::quote_qualified(&table.schema, &table.name);
+            let acceptance =
+                accepted::call(self.log, &format!("{table}.{}", columns[place].quoted));
+            error::raise(error::audit::secret_key(
+                &table,
+                &columns[place].name,
+                &acceptance,
+            ));
+        }
+        is_secret
+    }
+
+    /// Measures `image`, which has the columns `places`. Returns another image if it has values
+    /// beyond [`MAX_VALUE`], which are replaced by their hashes, and the size of the remaining text.
+    fn shortened<'r>(
+        &self,
+        row: &'r ChangedRow,
+        side: RowSide,
+        places: &[usize],
+        image: &StoredJsonb,
+        convert: impl Fn(usize) -> Option<StoredJsonb>,
+    ) -> (Option<DatumWithOid<'r>>, usize) {
+        let mut oversized = Vec::new();
+        let mut size = 0;
+        for (&place, extent) in places.iter().zip(image.member_extents()) {
+            size += self.entry_sql.columns[place].name.len();
+            if extent.text > MAX_VALUE.text || extent.depth > MAX_VALUE.depth {
+                oversized.push(place);
+            } else {
+                size += extent.text;
+            }
+        }
+        if size > MAX_IMAGE_TEXT {
+            error::raise(error::audit::large_image(MAX_IMAGE_TEXT as u32));
+        }
+        if oversized.is_empty() {
+            return (None, size);
+        }
+
+        let replace = |place| {
+            if !oversized.contains(&place) {
+                return convert(place);
+            }
+            let mut hash = None;
+            let sql = self.entry_sql.columns[place].hash_query();
+            with_settings(&[SAFE_SEARCH_PATH], || {
+                query::for_each(&sql, &[row.argument(side, place)], |found| {
+                    hash = found.jsonb(1)
+                })
+            });
+            hash
+        };
+        (Some(row.image(side, places, replace).0), size)
     }
 
     fn require_value(&self, row: &ChangedRow, index: usize) {

@@ -1,23 +1,91 @@
-//! Finds the suspects: audited columns that may be secrets, such as `password_hash` or a copy of an
-//! excluded column. `status()` reports each one until the owner either excludes it from the audit
-//! log, or accepts that it is logged. The tables of modules are not reported.
+//! Keeps the suspects out of the audit log: columns that may be secrets, such as `password_hash` or
+//! a copy of an excluded column.
+//!
+//! Every call and every migration excludes them, unless the log's option `accepted` lists them. A
+//! secret that entries need, such as a primary key, is refused instead. `status()` reports the
+//! suspects that an earlier release, or a migration without event triggers, has left audited.
 
 use crate::attachment::fix::{Fix, select};
 use crate::attachment::literal::text_array;
+use crate::attachment::secrets;
 use crate::attachment::secrets::NameLists;
 use crate::attachment::table::Table;
-use crate::attachment::{secrets, store};
 use crate::engines::audit::log::accepted;
-use crate::engines::audit::spec::Recording;
-use crate::error;
+use crate::engines::audit::spec::{Recording, add_missing};
 use crate::pg::catalog::types::PgType;
-use crate::pg::catalog::{Column, columns, quote_ident, quote_literal};
+use crate::pg::catalog::{columns, quote_ident, quote_literal};
 use crate::text::secret::is_ambiguous_name;
-use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
 pub const RUNBOOK_ADVICE: &str = "To remove it from older entries and from exports too, \
     follow the runbook's section on secrets in the log.";
+
+/// Adds the suspects to the exclusions of `recording`, and returns them. Spares `allowed`, the
+/// primary key, and the columns that the mapping copies.
+pub fn exclude_suspects(
+    table: &Table,
+    recording: &mut Recording,
+    allowed: &[String],
+) -> Vec<String> {
+    let key = table.primary_key();
+    let mut all = Vec::new();
+    // Repeat until nothing is added: once `otp` is excluded, a copy of it is a suspect too.
+    loop {
+        let excluded = [&recording.exclude[..], &recording.absent].concat();
+        let mut added = secrets::suspects(table.oid, &excluded);
+        added.retain(|name| {
+            !allowed.contains(name)
+                && !recording.accepted.contains(name)
+                && !key.contains(name)
+                && !recording.copies(name)
+        });
+        if added.is_empty() {
+            return all;
+        }
+        add_missing(&mut recording.exclude, &added);
+        add_missing(&mut recording.secrets, &added);
+        all.extend(added);
+    }
+}
+
+/// Applies the rule for secrets in a call of `audit_changes` or `audit_tables`, and returns the
+/// newly excluded columns. An excluded secret is logged again if it is among the log's `accepted`
+/// columns, unless the caller has `listed` it in the argument `exclude`.
+pub fn apply_to_call(
+    table: &Table,
+    recording: &mut Recording,
+    accepted: &[String],
+    listed: &[String],
+) -> Vec<String> {
+    for name in std::mem::take(&mut recording.secrets) {
+        if table.column(&name).is_none() {
+            continue;
+        }
+        if !accepted.contains(&name) {
+            add_missing(&mut recording.exclude, std::slice::from_ref(&name));
+            recording.secrets.push(name);
+        } else if !listed.contains(&name) {
+            recording.exclude.retain(|other| *other != name);
+        }
+    }
+    exclude_suspects(table, recording, accepted)
+}
+
+/// Returns the secrets that `recording` would log although no call can exclude them: those in the
+/// primary key, and those that its mapping copies.
+pub fn indispensable(table: &Table, recording: &Recording) -> Vec<String> {
+    let key = table.primary_key();
+    let mut names = secrets::suspects(table.oid, &[]);
+    names.retain(|name| recording.copies(name) || key.contains(name) && !recording.excludes(name));
+    names
+}
+
+/// Returns the table's columns that the option `accepted` of its log lists.
+pub fn accepted_by_log(table: &Table, recording: &Recording) -> Vec<String> {
+    let log = table.name_in_schema(&recording.schema, &recording.log);
+    log.find()
+        .map_or_else(Vec::new, |log| accepted::columns(log, table))
+}
 
 pub fn suspects(table: Oid, recording: &Recording, lists: NameLists) -> Vec<String> {
     let excluded = [&recording.exclude[..], &recording.absent].concat();
@@ -49,63 +117,30 @@ pub fn ambiguous(table: &Table, recording: &Recording) -> Vec<String> {
     secrets::unaccepted(table, columns.map(|column| column.name).collect(), &[])
 }
 
-/// Checks whether the owner has agreed to log a column: by calling `audit_changes` without
-/// excluding it while it was a suspect, by ending its exclusion, or by listing it in the log's
-/// option `accepted`.
+/// Checks whether the owner has agreed to log a column: by listing it in the log's option
+/// `accepted`, or by a call that the recording has stored.
 pub fn is_accepted(table: &Table, recording: &Recording, column: &String) -> bool {
-    let log = table
-        .name_in_schema(&recording.schema, &recording.log)
-        .find();
-    recording.accepted.contains(column)
-        || log.is_some_and(|log| accepted::columns(log, table).contains(column))
+    recording.accepted.contains(column) || accepted_by_log(table, recording).contains(column)
 }
 
-/// Returns the columns to store as accepted when the audit triggers are created or replaced: the
-/// suspects that are still logged, and the logged columns that `before` excluded or accepted.
-/// Returns none for a module's table.
-pub fn to_accept(table: &Table, recording: &Recording, before: Option<&Recording>) -> Vec<String> {
+/// Returns the columns that a call adds to [`Recording::accepted`]: those whose exclusion it ends,
+/// and the suspects that it cannot exclude, such as the key `code` beside an excluded `old_code`.
+/// Omits the columns that the log accepts, which become suspects again if it ceases to.
+pub fn to_accept(table: &Table, recording: &Recording, former_exclude: &[String]) -> Vec<String> {
     let suspects = suspects(table.oid, recording, NameLists::All);
-    let was_chosen = |name: &String| {
-        before.is_some_and(|before| before.exclude.contains(name) || before.accepted.contains(name))
-    };
-    let names = recording
-        .image_columns(table.oid)
-        .into_iter()
-        .map(|column| column.name);
-    let accepted =
-        names.filter(|name| suspects.contains(name) || was_chosen(name) && recording.records(name));
-    secrets::to_accept(table, accepted.collect())
-}
-
-/// Emits a WARNING for each audited column that is a suspect, or whose name satisfies
-/// `is_doubtful`.
-pub fn warn(table: &Table, is_doubtful: fn(&str) -> bool) {
-    let recording = store::read::<Recording>(table.oid).unwrap_or_default();
-    let suspects = suspects(table.oid, &recording, NameLists::All);
-    for Column { name, .. } in recording.image_columns(table.oid) {
-        if suspects.contains(&name) || is_doubtful(&name) && recording.records(&name) {
-            let warning = if table.primary_key().contains(&name) {
-                error::audit::recorded_secret_key(&table.name.to_string(), &name)
-            } else {
-                error::audit::recorded_secret(&table.name.to_string(), &name)
-            };
-            warning.report(PgLogLevel::WARNING);
-        }
-    }
-}
-
-/// Emits a WARNING for each suspect that the owner has neither excluded nor accepted.
-pub fn warn_after_migration(table: &Table, recording: &Recording) {
-    let mut columns = unaccepted(table, recording, NameLists::All);
-    for key in columns.extract_if(.., |name| table.primary_key().contains(name)) {
-        error::audit::recorded_secret_key(&table.name.to_string(), &key)
-            .report(PgLogLevel::WARNING);
-    }
-    secrets::warn(table, "the audit log", columns);
+    let by_log = accepted_by_log(table, recording);
+    let columns = recording.image_columns(table.oid).into_iter();
+    let mut names: Vec<_> = columns.map(|column| column.name).collect();
+    names.retain(|name| {
+        let is_chosen = suspects.contains(name) || former_exclude.contains(name);
+        recording.records(name)
+            && (recording.accepted.contains(name) || is_chosen && !by_log.contains(name))
+    });
+    secrets::to_accept(table, names)
 }
 
 /// Returns the call of `audit_tables` that audits `table` without the columns `excluded`. `log`
-/// is an SQL literal.
+/// is an SQL literal, or NULL.
 pub fn audit_tables_call(table: &Table, excluded: &[String], log: &str) -> String {
     let name = &table.name.relation;
     let excluded: Vec<_> = excluded

@@ -30,6 +30,10 @@ fn log_schema(schema: &str) -> String {
     settings::side_schema().unwrap_or(format!("{schema}_audit"))
 }
 
+pub fn default_name(schema: &str) -> String {
+    catalog::quote_qualified(&log_schema(schema), DEFAULT_LOG)
+}
+
 /// Returns the table that has the default log's name, such as `public_audit.audit_log`, without
 /// checking that it is an audit log.
 pub fn default(schema: &str) -> Option<Oid> {

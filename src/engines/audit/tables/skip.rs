@@ -95,7 +95,10 @@ impl SkipReason {
         } else if table.primary_key().is_empty() {
             SkipReason::NoKey
         } else {
-            return secrets::table_looks_secret(table).then_some(SkipReason::Secret);
+            let suspects = secrets::suspects(table.oid, &[]);
+            let has_secret_key = table.primary_key().iter().any(|key| suspects.contains(key));
+            return (has_secret_key || secrets::table_looks_secret(table))
+                .then_some(SkipReason::Secret);
         };
         Some(reason)
     }

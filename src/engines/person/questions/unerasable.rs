@@ -54,6 +54,11 @@ pub fn warn_of_map(people: Oid) {
     }
 }
 
+pub fn is_unerasable(table: Oid) -> bool {
+    let tables = find(Some(table));
+    tables.iter().any(|(found, _)| found.oid == table)
+}
+
 /// Warns if `table` is unerasable. Called when auditing starts, or one of its columns is declared.
 pub fn warn_of_table(table: Oid) {
     if is_unerasable_by_default(table)

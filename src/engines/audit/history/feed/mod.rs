@@ -12,8 +12,8 @@ use super::audited_row::AuditedRow;
 use super::reader::HistoryReader;
 use super::spelling;
 use crate::attachment::feature::FeatureSpec;
-use crate::engines::audit::log::Log;
 use crate::engines::audit::log::audited_tables::refuse_partition;
+use crate::engines::audit::log::{Log, readers};
 use crate::engines::audit::operation::Operation;
 use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::{self, Image};
@@ -30,6 +30,7 @@ use pgrx::datum::TimestampWithTimeZone;
 use pgrx::pg_sys::Oid;
 use query::{FeedItem, FeedQuery};
 use std::collections::VecDeque;
+use std::rc::Rc;
 
 /// The most entries that one query reads, which limits the memory for a large page.
 const BATCH_SIZE: usize = 200;
@@ -60,6 +61,9 @@ pub struct Feed {
     /// The argument `key` as images spell it. It selects the wanted row from an entry that covers
     /// many rows.
     key: Option<String>,
+    /// The tables whose entries a feed of the whole log omits, because their policies limit the
+    /// caller.
+    hidden: Vec<Rc<ListedTable>>,
     remaining_lines: usize,
     /// The next batch has the entries older than this id: at first the argument `before`, and then
     /// the last entry of the previous batch.
@@ -79,6 +83,21 @@ impl Feed {
 
         refuse_partition(target, None);
         let scope = LogScope::of(target);
+        let log = scope.layout.log.table;
+        let mut hidden = Vec::new();
+        if scope.is_whole_log {
+            let tables = readers::hidden_tables(log, scope.tables.iter().map(|one| one.oid));
+            hidden.extend(
+                scope
+                    .tables
+                    .iter()
+                    .filter(|one| tables.contains(&one.oid))
+                    .cloned(),
+            );
+        } else {
+            readers::require_visible(log, [target]);
+        }
+
         let mut query = FeedQuery::new(scope.clone(), request.since);
         // These filters may have an index that finds few entries, but not in the feed's order.
         if [
@@ -123,6 +142,7 @@ impl Feed {
         Feed {
             query,
             key,
+            hidden,
             remaining_lines,
             before: request.before.map(str::to_owned),
             has_more: true,
@@ -156,6 +176,13 @@ impl Feed {
     fn lines_of(&self, item: FeedItem) -> Vec<FeedLine> {
         let scope = &self.query.scope;
         let origin = &item.entry.origin;
+        if self
+            .hidden
+            .iter()
+            .any(|one| origin.among(&one.aliases).is_some())
+        {
+            return Vec::new();
+        }
         let table = scope.table_of(origin);
         let schema = origin.schema.as_ref().unwrap_or(&scope.layout.log.schema);
         let name = match table {

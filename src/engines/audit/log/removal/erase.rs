@@ -63,27 +63,35 @@ impl ErasedEntry {
 /// Erases the subjects from the log, including entries that the current transaction has not sealed
 /// yet. Returns the number of affected entries.
 pub fn erase_subjects(log: &Log, subjects: &ErasureSubjects) -> i64 {
+    erase_readable(log, subjects).0
+}
+
+/// Like [`erase_subjects`], but also returns the number of entries that it skipped because their
+/// seals are unreadable.
+pub fn erase_readable(log: &Log, subjects: &ErasureSubjects) -> (i64, usize) {
     transaction::require_writable(c"an erasure");
     seal::with_changes_allowed(log, || {
         with_settings(&BY_INDEX, || {
-            erase_sealed(log, subjects) + erase_unsealed(log, subjects)
+            let (sealed, unreadable) = erase_sealed(log, subjects);
+            (sealed + erase_unsealed(log, subjects), unreadable)
         })
     })
 }
 
-/// Erases the subjects from the entries that already have seals, and returns their number. The
-/// erasure records are appended at the commit.
-fn erase_sealed(log: &Log, subjects: &ErasureSubjects) -> i64 {
+/// Erases the subjects from the entries that already have seals, and returns the numbers of erased
+/// and of unreadable ones. The erasure records are appended at the commit.
+fn erase_sealed(log: &Log, subjects: &ErasureSubjects) -> (i64, usize) {
     let visible = subjects.seals(log);
     let mut chosen: Vec<_> = visible.iter().collect();
     chosen.retain(|seal| subjects.includes(&seal.subject, &seal.entry));
     chosen.dedup_by(|one, other| one.chain == other.chain && one.sequence == other.sequence);
 
     let mut records = BTreeMap::new();
+    let mut unreadable = 0;
     let mut growth = MemoryGrowth::default();
     for batch in chosen.chunks(BATCH_SIZE) {
         growth.add(batch.len() * BYTES_PER_ERASED_ENTRY);
-        erase_batch(log, subjects, batch, &mut records);
+        unreadable += erase_batch(log, subjects, batch, &mut records);
     }
 
     // An entry that was committed after the transaction's snapshot would keep its values. Raise an
@@ -98,17 +106,17 @@ fn erase_sealed(log: &Log, subjects: &ErasureSubjects) -> i64 {
         count += record.erased.len() as i64;
         seal::at_commit(log, [seal::text_item(log, lane, argument::write(&record))]);
     }
-    count
+    (count, unreadable)
 }
 
 /// Locks `seals`, erases the subjects' values and salts, and adds their commitments to `records`,
-/// which has one erasure record per chain.
+/// which has one erasure record per chain. Returns the number of unreadable seals.
 fn erase_batch<'a>(
     log: &Log,
     subjects: &ErasureSubjects,
     seals: &[&'a FoundSeal],
     records: &mut BTreeMap<&'a str, ErasureRecord>,
-) {
+) -> usize {
     let chains: Vec<_> = seals.iter().map(|seal| seal.chain.as_str()).collect();
     let sequences: Vec<_> = seals.iter().map(|seal| seal.sequence).collect();
     let mut arguments = vec![chains.into(), sequences.into()];
@@ -153,6 +161,7 @@ fn erase_batch<'a>(
     }
     arguments.push(texts.into());
     query::execute(&log.sql(statements::STORE_PERSONAL), &arguments);
+    unreadable.len()
 }
 
 /// Warns if the log is under a legal hold. Consecutive calls for one log during the same client

@@ -8,6 +8,7 @@
 //! - note: metadata in the log's hash chain `~notes`, such as a rename
 //! - erasure record: a sealed list of the personal values that an erasure removed
 
+use super::columns::{self, ID_TYPES, check_columns};
 use super::key_sequence;
 use super::protection;
 use crate::attachment::check::refuse_citus;
@@ -113,6 +114,20 @@ pub fn create(
     drop(relation);
 
     let is_new = before.is_none() && !exists(&log.seal);
+    for (column, reason) in columns::unerasable(&log) {
+        let is_listed = |item: &String| item.split('.').next() == Some(&column) || *item == column;
+        if known.map_or(is_new, |known| !known.erasable.iter().any(is_listed)) {
+            error::raise(error::audit::not_erasable(&name, &column, &reason));
+        }
+    }
+    if is_new && let Some(time) = columns::imprecise_times(&log).first() {
+        error::raise(error::audit::imprecise_time(
+            &name,
+            &quote_ident(&time.name),
+        ));
+    }
+    columns::widen_times(&log);
+
     log.attach_side_tables();
     log.owner_switch().run(|| create_side_tables(&log, indexes));
     log.attach_side_tables();
@@ -269,12 +284,25 @@ fn resolve_column_list(
     }
 }
 
-/// Chooses the names of the side tables, with a number appended if they are taken. An existing
-/// table is reused if it has a column `hash` and belongs to no other log.
+/// Chooses the names of the side tables, with a number appended if they are taken. The side tables
+/// of an earlier log of this table are reused, as after DROP EXTENSION.
 fn side_tables(log: Oid) -> [String; 2] {
+    let has_columns = |table: Oid, wanted: &[(&str, Oid)]| {
+        lookup::is_table(table)
+            && wanted.iter().all(|(name, type_oid)| {
+                catalog::columns::named(table, name).is_some_and(|one| one.type_oid == *type_oid)
+            })
+    };
     let names = query::rows(SIDE_TABLES, &[log.into()], |row| {
-        let is_side_table = |table| lookup::column_number(table, "hash").is_some();
-        let is_free = row.required::<Vec<Oid>>(3).into_iter().all(is_side_table);
+        let is_free = match (row.get::<Oid>(3), row.get::<Oid>(4)) {
+            (None, None) => true,
+            // An application's own hash chain can have exactly the three columns of our heads.
+            (None, Some(head)) => side_table::bound_to(log).any(|side| side == head),
+            (Some(seal), head) => {
+                has_columns(seal, &SEAL_COLUMNS)
+                    && head.is_none_or(|head| has_columns(head, &HEAD_COLUMNS))
+            }
+        };
         is_free.then_some([row.required(1), row.required(2)])
     });
     let no_name = || {
@@ -286,13 +314,28 @@ fn side_tables(log: Oid) -> [String; 2] {
     names.into_iter().flatten().next().unwrap_or_else(no_name)
 }
 
+const SEAL_COLUMNS: [(&str, Oid); 6] = [
+    ("chain", pg_sys::TEXTOID),
+    ("sequence", pg_sys::INT8OID),
+    ("digest", pg_sys::BYTEAOID),
+    ("hash", pg_sys::BYTEAOID),
+    ("personal", pg_sys::JSONBOID),
+    ("erasure", pg_sys::JSONOID),
+];
+const HEAD_COLUMNS: [(&str, Oid); 3] = [
+    ("chain", pg_sys::TEXTOID),
+    ("size", pg_sys::INT8OID),
+    ("hash", pg_sys::BYTEAOID),
+];
+
 /// Lists candidate names for the side tables of log $1 (`<log>_seal`, `<log>_seal2` and so on),
 /// with any relations that have them. Skips another log's side tables, which keep their names when
 /// that log is renamed, for example to archive it.
 const SIDE_TABLES: &str = "
-SELECT seal, head, taken FROM pg_class c, generate_series(1, 99) n, coalesce(nullif(n, 1)::text, '') number,
+SELECT seal, head, taken[1], taken[2] FROM pg_class c, generate_series(1, 99) n, coalesce(nullif(n, 1)::text, '') number,
        concat(c.relname, '_seal', number) seal, concat(c.relname, '_head', number) head,
-       LATERAL (SELECT ARRAY(SELECT oid FROM pg_class s WHERE s.relnamespace = c.relnamespace AND s.relname IN (seal, head))) t (taken)
+       LATERAL (SELECT ARRAY(SELECT (SELECT oid FROM pg_class s WHERE (s.relnamespace, s.relname) = (c.relnamespace, side::name))
+                             FROM unnest(ARRAY[seal, head]) side)) t (taken)
 WHERE c.oid = $1 AND NOT EXISTS (
     SELECT FROM pg_depend WHERE (classid, refclassid, deptype) = ('pg_class'::regclass, 'pg_class'::regclass, 'i')
                             AND objid = ANY (taken) AND refobjid <> c.oid OFFSET 0)
@@ -319,58 +362,6 @@ fn check(relation: &PgRelation, name: &str, spec: &AuditLog) {
     }
     check_columns(relation, spec);
 }
-
-/// Raises an error if a column in `spec` is missing or unsuitable, such as an erasable column that
-/// is NOT NULL, or a `chain_by` column that is not a uuid, integer or text.
-pub fn check_columns(relation: &PgRelation, spec: &AuditLog) {
-    let name = &catalog::qualified_name(relation);
-    catalog::column(relation, &spec.key);
-    for time in &spec.times {
-        if catalog::column(relation, time).type_oid != pg_sys::TIMESTAMPTZOID {
-            error::raise(error::audit::wrong_time(name, time));
-        }
-    }
-
-    for column in &spec.chain_by {
-        let column = catalog::column(relation, column);
-        if !ID_TYPES.contains(&column.type_oid) {
-            let type_name = catalog::type_name(column.type_oid, column.type_mod);
-            error::raise(error::audit::wrong_chain(name, &column.name, &type_name));
-        }
-    }
-
-    for item in &spec.erasable {
-        let has = |name: &str| {
-            relation
-                .tuple_desc()
-                .iter()
-                .any(|column| column.name() == name)
-        };
-        let column = match item.split_once('.') {
-            Some((column, _key)) if !has(item) => column,
-            _ => item,
-        };
-        let column = catalog::column(relation, column);
-
-        let reason = match column {
-            _ if column.name == spec.key || spec.chain_by.contains(&column.name) => {
-                "names entries or chains"
-            }
-            _ if column.not_null => "is NOT NULL",
-            _ => continue,
-        };
-        error::raise(error::audit::not_erasable(name, &column.name, reason));
-    }
-}
-
-const ID_TYPES: [Oid; 6] = [
-    pg_sys::UUIDOID,
-    pg_sys::INT2OID,
-    pg_sys::INT4OID,
-    pg_sys::INT8OID,
-    pg_sys::TEXTOID,
-    pg_sys::VARCHAROID,
-];
 
 const UNFIT: &str = "
 SELECT CASE WHEN relkind = 'p' OR relispartition THEN 'is partitioned'

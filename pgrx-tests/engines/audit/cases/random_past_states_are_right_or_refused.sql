@@ -1,8 +1,8 @@
 -- modules: none
--- Each seed runs random writes, migrations, erasures and a cut on a table in a schema of its own,
+-- Each seed runs random writes, migrations, gaps, erasures and a cut on a table in a schema of its own,
 -- and copies the table after every transaction. Some rows are older than the recording, and a
--- trigger may write its own row. audit_row_at and audit_table_at must return each copy, refuse, or
--- warn about the difference.
+-- trigger may write its own row. audit_row_at and audit_table_at must return each copy or refuse.
+-- They may omit only the columns and erased rows that they report.
 SET search_path = public, community_core;
 SET client_min_messages = error;
 CREATE FUNCTION dice(sides int) RETURNS int LANGUAGE sql RETURN floor(random() * sides);
@@ -14,7 +14,7 @@ BEGIN
 END $$;
 
 -- A column gets a name that another may have had before.
-CREATE FUNCTION random_statement(t text, erases boolean) RETURNS text LANGUAGE plpgsql AS $$
+CREATE FUNCTION random_statement(t text, erases boolean, has_gaps boolean) RETURNS text LANGUAGE plpgsql AS $$
 DECLARE
     names text[] := ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = t::regclass AND attname ~ '^.$' ORDER BY attnum);
     free text := pick(ARRAY(SELECT name FROM unnest('{a,b,c,d}'::text[]) name WHERE name <> ALL (names)));
@@ -33,6 +33,10 @@ BEGIN
         WHEN kind < 52 THEN 'UPDATE %1$s SET saves = saves - 1 WHERE id = %4$s' -- The trigger reverses this.
         WHEN kind < 56 THEN 'UPDATE %1$s SET id = 7 - id'
         WHEN kind < 58 AND erases THEN 'SELECT erase_audit_record(%1$L, %4$L)'
+        WHEN kind IN (59, 60) AND has_gaps THEN 'ALTER TABLE %1$s ALTER %2$s TYPE int USING %2$s + dice(2)'
+        WHEN kind IN (61, 62) AND has_gaps THEN
+            'ALTER TABLE %1$s DISABLE TRIGGER USER; UPDATE %1$s SET saves = saves - 1; DELETE FROM %1$s WHERE id = %4$s;
+             ALTER TABLE %1$s ENABLE TRIGGER USER'
         WHEN kind = 58 THEN 'TRUNCATE %1$s'
         ELSE 'UPDATE %1$s SET %2$s = %3$s WHERE id ' || pick('{=,<=}') || ' %4$s' END,
         t, pick(names), pick('{0,1,"NULL::int"}'), 1 + dice(6), 1 + dice(6), free);
@@ -44,6 +48,7 @@ CREATE TABLE questions (number serial, seed int, step int, at timestamptz, key t
 CREATE PROCEDURE play(seed int) LANGUAGE plpgsql AS $$
 DECLARE
     t text := format('s%s.t', seed);
+    has_gaps boolean := seed % 7 IN (1, 2, 5);
     rows jsonb;
 BEGIN
     PERFORM setseed(seed / 1000.0);
@@ -63,14 +68,15 @@ BEGIN
 
     FOR step IN 1..20 LOOP
         FOR i IN 0..dice(4) LOOP
-            EXECUTE random_statement(t, seed % 7 > 3);
+            EXECUTE random_statement(t, seed % 7 > 3, has_gaps);
         END LOOP;
         COMMIT;
         EXECUTE format('SELECT coalesce(jsonb_object_agg(id, t), ''{}'') FROM %s t', t) INTO rows;
         INSERT INTO questions (seed, step, at, key, wanted)
         SELECT seed, step, clock_timestamp(), key, CASE WHEN key IS NULL THEN rows ELSE rows -> key END
         FROM unnest('{NULL,1,2,3,4,5,6}'::text[]) key;
-        PERFORM test.equal(min(alarm::text), NULL, format('seed %s, step %s', seed, step)) FROM verify_recording(t) alarm;
+        PERFORM test.equal(min(alarm::text), NULL, format('seed %s, step %s', seed, step)) FROM verify_recording(t) alarm
+        WHERE NOT has_gaps;
         COMMIT;
     END LOOP;
 END $$;
@@ -79,7 +85,7 @@ SELECT format('SELECT set_option(%L, ''keep'', ''1 microsecond'')', log), format
 FROM questions, format('s%s_audit.audit_log', seed) log WHERE seed % 4 = 0 AND step = 5 AND key IS NULL \gexec
 
 -- A second session asks, so that its warnings can be read. audit_row_at may return NULL for a row
--- that was erased, or that has no entry up to the next TRUNCATE.
+-- that was erased.
 CREATE FUNCTION ask(question questions) RETURNS void LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 DECLARE
     t regclass := format('s%s.t', question.seed);
@@ -90,8 +96,7 @@ BEGIN
         INTO question.answer FROM audit_table_at(t, question.at) r;
     ELSE
         question.answer := audit_row_at(t, question.key, question.at);
-        EXECUTE format($q$SELECT bool_or(old_data IS NULL AND new_data IS NULL) OR 0 = count(*) FILTER (
-                              WHERE id < ALL (SELECT id FROM %1$s WHERE operation = 'TRUNCATE' AND happened_at > $1))
+        EXECUTE format($q$SELECT bool_or(old_data IS NULL AND new_data IS NULL)
                           FROM %1$s WHERE $2 IN (record_id, old_record_id)$q$, format('s%s_audit.audit_log', question.seed))
         INTO question.may_be_null USING question.at, question.key;
     END IF;
@@ -105,14 +110,14 @@ CREATE TABLE answers AS
 SELECT q.*, warnings FROM regexp_split_to_table(:'said', 'WARNING: +question ') warnings
 JOIN questions q ON q.number = substring(warnings, '^\d+')::int;
 SELECT test.equal(count(*), (SELECT count(*) FROM questions), right(:'said', 500)) FROM answers WHERE is_refused IS NOT NULL;
-SELECT test.holds(avg(is_refused::int) < 0.3, 'most questions get an answer') FROM answers;
+SELECT test.holds(avg(is_refused::int) < 0.3, 'most questions get an answer') FROM answers WHERE seed % 7 NOT IN (1, 2, 5);
 
 CREATE FUNCTION is_same(answer jsonb, wanted jsonb, warnings text) RETURNS boolean LANGUAGE sql
 RETURN answer IS NOT DISTINCT FROM wanted - ARRAY(
     SELECT name[1] FROM regexp_matches(warnings, 'column "(\w+)" of \S+ is left out', 'g') name WHERE NOT answer ? name[1]);
 SELECT test.equal(min(a::text), NULL, 'a wrong row') FROM answers a
 WHERE key IS NOT NULL AND NOT is_refused AND NOT is_same(answer, wanted, warnings)
-  AND NOT (answer IS NULL AND may_be_null) AND warnings !~ 'may be gone';
+  AND NOT (answer IS NULL AND may_be_null);
 SELECT test.equal(min(a::text), NULL, 'a wrong table') FROM answers a, jsonb_object_keys(answer || wanted) id
 WHERE key IS NULL AND NOT is_same(answer -> id, wanted -> id, warnings)
   AND NOT (answer -> id IS NULL AND seed % 7 > 3 AND warnings ~ 'past values were erased');

@@ -13,10 +13,10 @@ SELECT test.fails($$SELECT set_option('audit_log', 'auditor', 'no such role')$$,
 SELECT set_option('books.audit_log', 'auditor', :'auditor');
 SELECT 'books.audit_log'::regclass::oid AS log \gset
 GRANT EXECUTE ON FUNCTION erase_audit_actor TO :"auditor";
-\set said `psql -XAtq -c 'SET ROLE ':auditor -c "SELECT count(*) FROM community_core.verify_audit()" -c "SELECT community_core.erase_audit_actor('7')" 2>&1`
-SELECT test.equal(ARRAY(SELECT array_to_string(regexp_matches(:'said', 'log (\S+) was left out of the (\w+)', 'g'), ' ')),
-    '{public.audit_log verification,books.audit_log erasure,public.audit_log erasure}', :'said');
 SET ROLE :"auditor";
+SELECT test.equal(array_agg(log || ' ' || fault), '{public.audit_log unreadable}') FROM verify_audit();
+SELECT test.fails('SELECT audit_checkpoint()', '42501', 'public.audit_log');
+SELECT test.fails($$SELECT erase_audit_actor('7')$$, '42501');
 SELECT test.equal(min(detail), NULL) FROM verify_audit(:log, checkpoint => audit_checkpoint(:log));
 SELECT test.equal(min(detail), NULL) FROM verify_audit_since(audit_checkpoint(:log));
 SELECT test.equal(count(*), 3, 'lines of the export') FROM export_audit(:log);
@@ -27,5 +27,14 @@ SELECT set_option('books.audit_log', 'auditor', NULL);
 SET ROLE :"auditor";
 SELECT test.fails(format('SELECT verify_audit(%s)', :log), '42501');
 RESET ROLE;
+
+-- As the owner of one log, the role erases from that, and the result lists the other.
+SET request.jwt.claims = '{"sub": "7"}';
+INSERT INTO salaries VALUES (1);
+ALTER TABLE public.audit_log OWNER TO :"auditor";
+SET ROLE :"auditor";
+SELECT test.equal(jsonb_object_agg(log, entries), '{"public.audit_log": 1, "books.audit_log": null}') FROM erase_audit_actor('7');
+RESET ROLE;
+REASSIGN OWNED BY :"auditor" TO CURRENT_USER;
 DROP OWNED BY :"auditor";
 DROP ROLE :"auditor";

@@ -1,6 +1,6 @@
 -- modules: none
 -- The rows predate auditing, and a trigger clears their flag. Only the current row shows the order
--- of the two changes, until the column is dropped or auditing stops.
+-- of the two changes, until the column is dropped or the triggers are disabled.
 SET search_path = public, community_core;
 CREATE TABLE baskets (id int PRIMARY KEY, is_stale bool);
 CREATE TABLE carts (LIKE baskets INCLUDING ALL);
@@ -21,9 +21,13 @@ SELECT clock_timestamp() AS cleared \gset
 SELECT test.equal(:'said'::text, '{"id": 1, "is_stale": false}');
 
 ALTER TABLE baskets DROP is_stale;
-\set said `psql -XAtqc "SELECT community_core.audit_row_at('baskets', '1', :'cleared')" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING: .*several orders', :'said');
+SELECT test.fails(format($$SELECT audit_row_at('baskets', '1', %L)$$, :'cleared'), '55000', 'several orders');
+SELECT test.equal(audit_row_at('baskets', '1', now()), '{"id": 1}');
 
-SELECT stop_audit_changes('carts');
-\set said `psql -XAtqc "SELECT community_core.audit_row_at('carts', '1', :'cleared', 'public.audit_log')" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING: .*several orders', :'said');
+-- The current row is no evidence for a time before a gap.
+ALTER TABLE carts DISABLE TRIGGER USER;
+UPDATE carts SET is_stale = true;
+ALTER TABLE carts ENABLE TRIGGER USER;
+SELECT test.fails(format($$SELECT audit_row_at('carts', '1', %L)$$, :'cleared'), '55000', 'several orders');
+SELECT test.equal(audit_row_at('carts', '1', now()), '{"id": 1, "is_stale": true}');
+SELECT test.equal(erased, 2) FROM erase_audit_record('carts', '1');

@@ -19,8 +19,8 @@ COMMIT;
 CALL cut_audit_log('audit_log', :'border');
 UPDATE t SET v = 2 WHERE id = 3;
 SELECT test.equal(array_agg(new_data ->> 'v'), '{1}', 'v in the remaining entry of row 2') FROM audit_history('t', '2');
-\set said `for id in 1 2 3; do psql -XAtqc "SELECT $id, community_core.audit_row_at('t', '$id', now())" 2>&1; done`
-SELECT test.holds(:'said' ~ '^(WARNING: [^\n]* may be gone[^\n]*\nHINT[^\n]*\n[12]\|[^\n]*\n){2}3\|', :'said');
+SELECT test.equal(audit_row_at('t', id::text, now()), to_jsonb(t)) FROM t;
+SELECT test.fails($$SELECT audit_row_at('t', '1', '-infinity')$$, '55000', 'cut part');
 SELECT test.equal(count(*), 0, 'rows that differ from the log') FROM verify_recording('t');
 
 \set said `psql -XAtqc "SELECT community_core.audit_table_at('t', '-infinity')" 2>&1`

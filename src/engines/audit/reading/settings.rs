@@ -1,0 +1,94 @@
+//! Recognizes the secret rows of a table of settings.
+//!
+//! In `settings (name text PRIMARY KEY, value text)`, the row `api_token` has a secret in a column
+//! with a harmless name. Its `value` counts as an excluded column, whereas that of `language` is
+//! logged. An *image* is a row's logged values before or after a change.
+
+use super::columns::ColumnHistory;
+use super::image::{self, Image};
+use crate::attachment::table::Table;
+use crate::engines::audit::log::accepted;
+use crate::engines::audit::spec::Recording;
+use crate::pg::catalog::types::PgType;
+use crate::pg::catalog::{columns, lookup};
+use crate::pg::query::{self, Snapshot};
+use crate::text::secret::{looks_like_secret_text, looks_secret};
+use pgrx::pg_sys::{self, Oid};
+
+/// Lists the columns in the unique indexes of table $1, also those in an expression such as
+/// `lower(name)`.
+const IN_UNIQUE_KEYS: &str = "
+SELECT unnest((indkey::int2[])[:indnkeyatts - 1]) FROM pg_index WHERE indrelid = $1 AND indisunique
+UNION SELECT d.refobjsubid::int2 FROM pg_index i, pg_depend d
+WHERE i.indrelid = $1 AND i.indisunique AND i.indexprs IS NOT NULL
+  AND (d.classid, d.objid, d.refclassid, d.refobjid) = ('pg_class'::regclass, i.indexrelid, 'pg_class'::regclass, $1)";
+
+/// Both lists are empty unless the table is a table of settings.
+#[derive(Clone, Default)]
+pub struct SettingColumns {
+    /// The text columns of the primary and unique keys, which name a setting.
+    pub names: Vec<String>,
+    /// The audited columns whose names end in `value`, without those that the log accepts.
+    pub values: Vec<String>,
+}
+
+pub fn is_secret_name(text: &str) -> bool {
+    looks_secret(text) || looks_like_secret_text(text, &[])
+}
+
+impl SettingColumns {
+    pub fn of(table: Oid, recording: &Recording, log: Oid) -> SettingColumns {
+        let is_value = |name: &str| name.to_lowercase().ends_with("value");
+        let audited = recording.image_columns(table).into_iter();
+        let mut values: Vec<_> = audited.map(|column| column.name).collect();
+        values.retain(|name| is_value(name));
+        if values.is_empty() {
+            return SettingColumns::default();
+        }
+
+        let root = lookup::ancestors(table).pop().unwrap_or(table);
+        let accepted = accepted::columns(log, &Table::existing(root));
+        values.retain(|name| !accepted.contains(name));
+
+        let in_keys =
+            Snapshot::Latest.run(|| query::values::<i16>(IN_UNIQUE_KEYS, &[table.into()]));
+        let mut names = Vec::new();
+        for column in columns::all(table) {
+            let category = PgType::of(column.type_oid).category;
+            if in_keys.contains(&column.number)
+                && [pg_sys::TYPCATEGORY_STRING, pg_sys::TYPCATEGORY_ENUM].contains(&category)
+                && !is_value(&column.name)
+                && !column.is_virtual()
+            {
+                names.push(column.name);
+            }
+        }
+
+        if names.is_empty() || values.is_empty() {
+            return SettingColumns::default();
+        }
+        SettingColumns { names, values }
+    }
+
+    /// Returns these columns under the names that they had in an earlier column version.
+    pub fn in_version(&self, history: &ColumnHistory, version: usize) -> SettingColumns {
+        let former = |list: &[String]| {
+            let name = |name: &String| history.name(name.clone(), history.present(), version);
+            list.iter().filter_map(name).collect()
+        };
+        SettingColumns {
+            names: former(&self.names),
+            values: former(&self.values),
+        }
+    }
+
+    /// Returns the columns that count as excluded secrets in a row with the values `row`.
+    pub fn secret_in(&self, row: &Image) -> &[String] {
+        let mut names = self.names.iter().filter_map(|name| row.get(name));
+        if names.any(|json| is_secret_name(&image::plain_text(json))) {
+            &self.values
+        } else {
+            &[]
+        }
+    }
+}
