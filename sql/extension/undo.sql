@@ -65,7 +65,8 @@ Errors:
 - 23502: A deleted row has no value for a NOT NULL column.
 - 23514: The restored rows would violate a CHECK constraint on a rollup.
 - 40001: A concurrent transaction has erased an entry of the request. Repeat the call.
-- 42501: The caller lacks a privilege, or row-level security hides an entry or a row of the request.
+- 42501: The caller lacks a privilege, or row-level security hides an entry or a row of the request, or limits
+  the caller on a changed table but not on the log.
 - 42P01: The table of a `skip` item is unknown.
 - 54000: The call would need more than 4 GB of memory.
 - 55000: A confirmation is missing. Something stays, and nothing else is left to revert. The context shares a transaction with
@@ -168,7 +169,8 @@ Errors:
   `overrides` is not an object, or changes a column of the key, or specifies one that the database computes.
 - 23502: A deleted row has no value for a NOT NULL column. Any other constraint raises its usual error.
 - 40001: A concurrent transaction has erased one of the entries. Repeat the call.
-- 42501: The caller lacks a privilege, or row-level security hides the row or one of its entries.
+- 42501: The caller lacks a privilege, or row-level security hides the row or one of its entries, or limits
+  the caller on the table but not on the log.
 - 42703: `overrides` specifies an unknown column.
 - 55000: The version was erased, belongs to another row of a person whose erasure is waiting, precedes unaudited changes, or a column requires an override. A trigger changed a written value. The
   call would restore a consent to group statistics, or a yes in a mutual choice. The table belongs to a module.

@@ -36,7 +36,8 @@ use crate::engines::audit::images::ImageColumn;
 use crate::engines::audit::layout::EntryLayout;
 use crate::engines::audit::version::{self, RowVersion};
 use crate::engines::audit::{
-    AuditedRow, ENTRY_SETTINGS, HistoryReader, Operation, has_pseudonym, spelling, table_name,
+    AuditedRow, ENTRY_SETTINGS, HistoryReader, Operation, has_pseudonym, readers, spelling,
+    table_name,
 };
 use crate::error::{self, undo as errors};
 use crate::pg::catalog;
@@ -62,6 +63,7 @@ pub fn restore(request: &RestoreRequest) -> String {
     if !guards::has_privilege(request.table, "INSERT, UPDATE") {
         error::raise(errors::unwritable_table(&table_name(request.table)));
     }
+    readers::require_visible(log.table, [request.table]);
     table_lock::lock_for_writing(request.table);
 
     let audited_row = spelling::as_in_table(AuditedRow::new(
@@ -76,6 +78,7 @@ pub fn restore(request: &RestoreRequest) -> String {
         &plan.catalog.derived,
     );
     target.purpose = WritePurpose::Restore;
+    target.settings = audited_row.reader.settings.clone();
     let key = PackedRow::from_iter(
         target
             .key
@@ -331,7 +334,9 @@ fn known_values(
     }
 
     let mut known = Vec::new();
-    for name in version.names.iter().filter(|name| !overrides.has(name)) {
+    let secrets = target.secret_settings([key, &PackedRow::from_iter(&version.values)]);
+    let is_needed = |name: &&String| !overrides.has(name) && !secrets.contains(name);
+    for name in version.names.iter().filter(is_needed) {
         let Some(column) = target.columns.get(name) else {
             continue;
         };

@@ -143,7 +143,7 @@ SELECT test.equal(items, ARRAY['{"a": [1]}', '"b"']::jsonb[], 'other arrays of d
 SELECT test.equal(count(*), 2, 'and so does NULL') FROM lists;
 
 CREATE TABLE own_log (id serial PRIMARY KEY, operation text, old_data jsonb, new_data jsonb);
-SELECT create_audit_log('own_log'), audit_changes('pins', 'own_log');
+SELECT create_audit_log('own_log'), audit_changes('pins', 'own_log', erasable => false);
 INSERT INTO pins VALUES (5);
 SELECT test.fails($$SELECT undo_transaction('pins', '1')$$, '55000', 'transaction_id');
 SELECT test.equal(count(*), 0, 'the logs verify') FROM verify_audit();

@@ -57,6 +57,11 @@ pub fn review(
             continue;
         }
 
+        if target.settings.values.contains(name) && !target.key.contains(name) {
+            let keeps_secret = review_setting(target, name, writes, findings);
+            kept_secrets.extend(keeps_secret.then_some(name.as_str()));
+        }
+
         let has_value = |write: &&UndoWrite| {
             write
                 .wanted
@@ -89,6 +94,47 @@ pub fn review(
 /// Checks whether an excluded column is a secret, unlike a view count.
 fn is_secret(target: &UndoTarget, name: &String) -> bool {
     is_ambiguous_name(name) || secrets::suspects(target.table.oid, &[]).contains(name)
+}
+
+/// Reviews the column `name` of a table of settings, which counts as excluded in secret rows. Returns
+/// whether an UPDATE leaves such a secret as it is.
+fn review_setting(
+    target: &UndoTarget,
+    name: &str,
+    writes: &[UndoWrite],
+    findings: &mut Findings,
+) -> bool {
+    let mut lost = Vec::new();
+    let mut keeps_secret = false;
+    for write in writes {
+        let rows = [&write.wanted, &write.expected, &write.live];
+        if target.secret_settings(rows).is_empty() {
+            continue;
+        }
+        let mut names = target.settings.names.iter();
+        let is_renamed = names.any(|one| write.columns.contains(one));
+        match (write.operation, write.wanted.has(name)) {
+            (Operation::Insert, true) => findings
+                .warnings
+                .add(errors::random_taken(&target.name, name)),
+            (Operation::Insert, false) => lost.push(write),
+            // The value may have changed together with the setting's name.
+            (Operation::Update, false) if is_renamed => lost.push(write),
+            (Operation::Update, false) => keeps_secret = true,
+            _ => (),
+        }
+    }
+    if !lost.is_empty() {
+        let report = errors::lost_value(
+            &target.name,
+            &format!("the log omits column \"{name}\" of a setting that is a secret"),
+        );
+        findings
+            .inexact(target.table.oid, report)
+            .in_column(name)
+            .add_writes(target, lost);
+    }
+    keeps_secret
 }
 
 /// The log stores the `oid` of a large object, but not the object itself.

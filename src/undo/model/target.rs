@@ -10,6 +10,7 @@ use super::packed_row::PackedRow;
 use crate::attachment::feature::DerivedData;
 use crate::attachment::table::Table;
 use crate::engines::audit::images::{self, ImageColumn};
+use crate::engines::audit::settings::{SettingColumns, is_secret_name};
 use crate::engines::audit::spec::Recording;
 use crate::engines::audit::{ENTRY_SETTINGS, image, key};
 use crate::engines::person::map::column_names::is_named_like_copy;
@@ -59,6 +60,7 @@ pub struct UndoTarget {
     pub key: Vec<String>,
     /// All columns by name, including unaudited ones, except virtual generated columns.
     pub columns: BTreeMap<String, TargetColumn>,
+    pub settings: SettingColumns,
     pub purpose: WritePurpose,
     /// The converted columns by name, each with a description of its migration for error messages.
     pub conversions: BTreeMap<String, String>,
@@ -113,6 +115,7 @@ impl UndoTarget {
         UndoTarget {
             columns: images.into_iter().filter_map(describe).collect(),
             name: table.name.to_string(),
+            settings: SettingColumns::default(),
             purpose: WritePurpose::Revert,
             conversions: BTreeMap::new(),
 
@@ -157,6 +160,20 @@ impl UndoTarget {
             .iter()
             .filter(|(_, column)| !column.is_excluded);
         audited.map(|(name, _)| name.clone()).collect()
+    }
+
+    /// Returns the columns that count as excluded because one of `rows` is a secret setting, such as
+    /// `value` in the row `api_token`.
+    pub fn secret_settings<'r>(&self, rows: impl IntoIterator<Item = &'r PackedRow>) -> &[String] {
+        let is_secret = |row: &PackedRow| {
+            let mut names = self.settings.names.iter().filter_map(|name| row.get(name));
+            names.any(|json| is_secret_name(&image::plain_text(json)))
+        };
+        if rows.into_iter().any(is_secret) {
+            &self.settings.values
+        } else {
+            &[]
+        }
     }
 
     /// Raises an error if a converted column is in the primary key, because the logged keys then no

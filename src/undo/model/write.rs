@@ -208,9 +208,10 @@ pub fn with_missing_values(
     mut row: PackedRow,
     fills: &PackedRow,
 ) -> PackedRow {
+    let secret_settings = target.secret_settings([&row]);
     for (name, column) in &target.columns {
         let fill = fills.get(name).filter(|value| *value != "null");
-        let is_secret = column.is_excluded
+        let is_secret = (column.is_excluded || secret_settings.contains(name))
             && column.is_required
             && !column.is_computed()
             && audit::is_string(column.base_type);

@@ -9,7 +9,8 @@ use crate::attachment::feature::DerivedData;
 use crate::engines::audit::entry::EntryOrigin;
 use crate::engines::audit::layout::EntryLayout;
 use crate::engines::audit::scope::{ListedTable, LogScope, table_index_of_entry};
-use crate::engines::audit::{Operation, table_name};
+use crate::engines::audit::settings::SettingColumns;
+use crate::engines::audit::{Operation, readers, table_name};
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::query::{self, Snapshot};
@@ -30,7 +31,7 @@ use crate::undo::reading::later_entries::LaterEntries;
 use crate::undo::reading::log_tables;
 use pgrx::pg_sys;
 use rustc_hash::FxBuildHasher;
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::hash::BuildHasher;
 use std::rc::Rc;
 
@@ -97,6 +98,13 @@ impl<'a> Undo<'a> {
         }
 
         let unaudited = remove_skipped(&mut entries, &scope, &tables, arguments);
+        let changed_tables = BTreeSet::from_iter(table_indexes(&tables, &entries));
+        let former_tables = HashSet::<&RelationName>::from_iter(unaudited.iter().map(|one| &one.0));
+        let shown = changed_tables.iter().map(|index| tables[*index].oid);
+        readers::require_visible(
+            log.table,
+            shown.chain(former_tables.into_iter().filter_map(RelationName::find)),
+        );
         if let UndoSelection::Context(context) = request.selection {
             let mut contexts = entries
                 .iter()
@@ -106,7 +114,6 @@ impl<'a> Undo<'a> {
             }
         }
 
-        let changed_tables = BTreeSet::from_iter(table_indexes(&tables, &entries));
         let mode = pg_sys::RowExclusiveLock as pg_sys::LOCKMODE;
         let locks: Vec<_> = changed_tables
             .into_iter()
@@ -191,6 +198,7 @@ impl<'a> Undo<'a> {
             guards::refuse_module(table.oid);
             let recording = table.recording.clone().unwrap_or_default();
             let mut target = UndoTarget::of(table.oid, &recording, &plan.catalog.derived);
+            target.settings = SettingColumns::of(table.oid, &recording, self.layout.log.table);
 
             let moments = || entries.iter().map(|entry| entry.moment);
             let [first, last] = [moments().min(), moments().max()].map(Option::flatten);

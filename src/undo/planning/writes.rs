@@ -227,10 +227,22 @@ fn images(
             Some(image)
         });
 
+    // Only an entry from before 0.14.0 has the value of a secret setting.
+    let secrets = target.secret_settings(old.iter().chain(&new));
+    let is_secret = |name: &str| {
+        secrets.iter().any(|one| one == name) && target.key.iter().all(|key| key != name)
+    };
+    let [old, new] = match secrets {
+        [] => [old, new],
+        _ => [old, new].map(|image| Some(image?.filter(|name, _| !is_secret(name)))),
+    };
+
     let has = |image: &Option<PackedRow>, columns: &[String]| {
-        image
-            .as_ref()
-            .is_some_and(|image| columns.iter().all(|name| image.has(name)))
+        image.as_ref().is_some_and(|image| {
+            columns
+                .iter()
+                .all(|name| image.has(name) || is_secret(name))
+        })
     };
     let is_whole = match operation {
         Operation::Insert => has(&new, &target.key),
