@@ -19,6 +19,7 @@ CREATE VIEW state AS SELECT concat(ARRAY(SELECT (id, slug, best, replies) FROM t
                                    ARRAY(SELECT l FROM likes l ORDER BY 1), ARRAY(SELECT l FROM links l ORDER BY 1));
 GRANT ALL ON topics, replies, likes, links TO authenticated;
 GRANT SELECT ON audit_log, state TO authenticated;
+SELECT set_option('audit_log', 'accepted', 'authenticated');
 
 CREATE FUNCTION pick(count int) RETURNS int LANGUAGE sql RETURN floor(random() * count);
 CREATE PROCEDURE step() LANGUAGE plpgsql AS $$

@@ -338,7 +338,10 @@ fn an_odd_log_hides_no_other_and_stops_no_erasure() {
          INSERT INTO archive.moved VALUES (2); INSERT INTO replaced_2026 VALUES (2); INSERT INTO keyless VALUES (2)",
     );
     assert_eq!(faults(&mut client), ["unreadable - -", "protection - -"]);
-    let erased = format!("SELECT count(*) FROM community_core.erase_audit_subject('{PERSON}')");
+    // The result also has the broken log, with a NULL count.
+    let erased = format!(
+        "SELECT count(*) FROM community_core.erase_audit_subject('{PERSON}') r WHERE r IS NOT NULL"
+    );
     assert_eq!(count(&mut client, &erased), 4);
     assert_eq!(faults(&mut client), ["unreadable - -", "protection - -"]);
 }
