@@ -18,7 +18,7 @@ use crate::installer::adoption::confirmation::RowCheck;
 use crate::installer::adoption::finding::{self, InstallFinding, refuse_obstacles};
 use crate::installer::adoption::superseded;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, Touched};
-use crate::installer::compare::difference::Difference;
+use crate::installer::compare::difference::{Difference, has_object};
 use crate::installer::compare::facts::DefaultFact;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::statements;
@@ -266,7 +266,7 @@ fn still_kept(goal: Goal) -> SchemaDescription {
 }
 
 /// Returns the obsolete objects that still exist and can be dropped. Those that an adopted table
-/// had before the module stay.
+/// had before the module stay, and so does a retention policy that the owner has changed.
 fn obsolete(
     goal: Goal,
     ours: &SchemaDescription,
@@ -295,6 +295,9 @@ fn obsolete(
                     DefaultFact::decode(definition).is_generated() && !has_column(key)
                 }
                 ObjectKind::NotNull => has_column(key),
+                ObjectKind::Trigger if key.name.starts_with("retention_") => {
+                    has_object(key, definition, &there, found)
+                }
                 kind => DROPPED_FIRST.contains(&kind) || DROPPED_LAST.contains(&kind),
             }
     });

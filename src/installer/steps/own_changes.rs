@@ -83,6 +83,11 @@ impl OwnChanges {
                 continue;
             }
 
+            if is_revoked_from_predecessor(key, &recorded, &found) {
+                changes.kept.insert(key.clone());
+                continue;
+            }
+
             let is_own = match before.get(key) {
                 Some(old) => !has_object(key, old, &there, &found),
                 None => there.get(key).is_some_and(|own| {
@@ -219,6 +224,23 @@ impl OwnChanges {
             warning.report(PgLogLevel::WARNING);
         }
     }
+}
+
+/// Checks whether `key` grants a function that has gained arguments, such as `check_in(text, uuid)`,
+/// to a role from which the owner has revoked the former `check_in(text)`.
+fn is_revoked_from_predecessor(
+    key: &FactKey,
+    recorded: &SchemaDescription,
+    found: &SchemaDescription,
+) -> bool {
+    if key.kind != ObjectKind::FunctionGrant || recorded.get(key).is_some() {
+        return false;
+    }
+
+    recorded.of_kind(key.kind).any(|(former, _)| {
+        let start = former.relation.trim_end_matches(')');
+        former.name == key.name && key.relation.starts_with(start) && found.get(former).is_none()
+    })
 }
 
 /// Checks whether the object `key` belongs to the table or column `whole`, and so was dropped with
