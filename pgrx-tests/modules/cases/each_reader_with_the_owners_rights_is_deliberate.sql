@@ -6,7 +6,7 @@ CREATE TABLE test.deliberate (schema text, reason text, names text[]);
 INSERT INTO test.deliberate VALUES
     ('forum_private', 'finds ids or sort keys, whose rows the caller then reads', '{feed_position, matching_posts, matching_replies, matching_resources}'),
     ('founders_private', 'finds ids, whose rows the caller then reads', '{matching_members}'),
-    ('spaces_private', 'finds ids or sort keys, whose rows the caller then reads', '{comment_ranks, search_matches}'),
+    ('spaces_private', 'finds ids or sort keys, whose rows the caller then reads', '{comment_ranks, message_position, post_position, search_matches}'),
     ('forum_private', 'is told what the policies show; a guest cannot read the file''s row', '{record_download}'),
     ('forum_private', 'names the author of a visible row, whose account is closed to members', '{authors}'),
     ('founders', 'names the person of a visible row, who may be outside the directory', '{author, member, recipient, requester, sender}'),

@@ -31,7 +31,7 @@ SELECT pg_temp.compare(format('spaces.front_page(%L, NULL, 7, $1)', sort),
 FROM (VALUES ('newest', 'created_at'), ('top', 'score'), ('hot', 'spaces.hot_rank(score, created_at)')) AS sorts (sort, rank);
 SELECT pg_temp.compare('spaces.inbox((SELECT last_message_at FROM spaces.direct_messages WHERE id = $1), $1, 7)',
                        'spaces.direct_messages ORDER BY last_message_at');
-SELECT pg_temp.compare('spaces.thread_messages(test.id(2), $1, 7)', 'spaces.direct_message_messages WHERE thread_id = test.id(2) ORDER BY id');
+SELECT pg_temp.compare('spaces.thread_messages(test.id(2), $1, 7)', 'spaces.direct_message_messages WHERE thread_id = test.id(2) ORDER BY created_at DESC, id');
 SELECT pg_temp.compare('founders.inbox(NULL, $1, 7)', 'founders.founder_messages ORDER BY created_at');
 SELECT pg_temp.compare('founders.inbox(test.id(21), $1, 7)',
                        'founders.founder_messages WHERE test.id(21) IN (sender_id, recipient_id) ORDER BY created_at');

@@ -54,21 +54,19 @@ GRANT EXECUTE ON FUNCTION few_readable_spaces() TO anon, authenticated, service_
 -- finds the spaces with the best posts and reads only those. The plan is cached, because planning
 -- takes longer than execution. A generic plan assumes a space of average size, and without the
 -- planner settings below it would sort all posts of a large space.
-CREATE OR REPLACE FUNCTION front_page(
-    sort text DEFAULT 'hot', space_id uuid DEFAULT NULL, page_size integer DEFAULT 20,
-    after_id uuid DEFAULT NULL)
+CREATE OR REPLACE FUNCTION @private@.posts_after(
+    sort text, place uuid, page_size integer, after_id uuid, after_time timestamptz,
+    after_score integer)
 RETURNS SETOF posts
 LANGUAGE plpgsql STABLE ROWS 20
 SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan
 SET enable_sort = off SET jit = off AS $$
 DECLARE
-    place  CONSTANT uuid := front_page.space_id;
     places CONSTANT uuid[] := CASE WHEN place IS NULL THEN @schema@.few_readable_spaces() ELSE ARRAY[place] END;
     size   CONSTANT integer := least(greatest(page_size, 0), 100);
     last   record;
 BEGIN
-    SELECT p.created_at, p.score, @schema@.hot_rank(p.score, p.created_at) AS hot, p.id INTO last
-    FROM @schema@.posts p WHERE p.id = after_id;
+    SELECT after_time AS created_at, after_score AS score, @schema@.hot_rank(after_score, after_time) AS hot, after_id AS id INTO last;
     IF after_id IS NULL THEN
         SELECT 'infinity'::timestamptz AS created_at, 2147483647 AS score, 'infinity'::float8 AS hot,
                'ffffffff-ffff-ffff-ffff-ffffffffffff'::uuid AS id INTO last;
@@ -142,6 +140,23 @@ BEGIN
     END CASE;
 END;
 $$;
+COMMENT ON FUNCTION @private@.posts_after(text, uuid, integer, uuid, timestamptz, integer) IS
+    'Internal. Reads the page of posts after a position, with the caller''s privileges. Stable.';
+GRANT EXECUTE ON FUNCTION @private@.posts_after(text, uuid, integer, uuid, timestamptz, integer)
+    TO anon, authenticated, service_role;
+
+-- The body is parsed when the function is created, because callers cannot name a private function.
+-- It selects whole rows, because * would omit the columns that the application adds later.
+CREATE OR REPLACE FUNCTION front_page(
+    sort text DEFAULT 'hot', space_id uuid DEFAULT NULL, page_size integer DEFAULT 20,
+    after_id uuid DEFAULT NULL)
+RETURNS SETOF posts
+LANGUAGE sql STABLE ROWS 20 SET search_path = pg_catalog, pg_temp
+BEGIN ATOMIC
+    SELECT @private@.posts_after(front_page.sort, front_page.space_id, front_page.page_size,
+                                 front_page.after_id, p.after_time, p.after_score)
+    FROM @private@.post_position(front_page.after_id) AS p;
+END;
 COMMENT ON FUNCTION front_page(text, uuid, integer, uuid) IS
 $$Returns a page of the published posts that the caller can read.
 
@@ -150,9 +165,9 @@ Arguments:
 - sort: `newest`, `top` (by score) or `hot` (by score and age).
 - space_id: The space. NULL means all spaces.
 - page_size: The most rows to return, up to 100.
-- after_id: The last post of the previous page. NULL means the first page.
+- after_id: The last post of the previous page, even if it has been hidden or deleted since. NULL means the first page.
 Errors:
-- 22023: `sort` has another value.
+- 22023: `sort` has another value, or `after_id` is no post of a space that the caller can read.
 Example:
 -- As a guest:
 SELECT title, score FROM front_page('newest');$$;

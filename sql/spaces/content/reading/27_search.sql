@@ -123,8 +123,8 @@ CREATE OR REPLACE TRIGGER spaces_follow_language
 -- A frequent word is found fastest by scanning the newest texts, and a rare one through the
 -- full-text index. The planner could choose the scan for a word that only old texts have, and would
 -- then read all newer ones. So the function estimates the number of matches from a sample, limits
--- the scan accordingly, and uses the index if the scan finds too few.
-CREATE OR REPLACE FUNCTION @private@.search_matches(query text, space_id uuid)
+-- the scan accordingly, and uses the index if the scan finds fewer than it was asked for.
+CREATE OR REPLACE FUNCTION @private@.search_matches(query text, space_id uuid, most integer)
 RETURNS TABLE (kind text, id uuid, rank real)
 LANGUAGE plpgsql STABLE SECURITY DEFINER ROWS 300
 SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan SET jit = off AS $$
@@ -160,41 +160,54 @@ BEGIN
         WHERE w.words @@ wanted AND community_core.memoized($name$@schema@.may_read_space(uuid)$name$, w.space_id)
           AND (NOT differ OR w.words @@ (SELECT queries[array_position(languages, s.language)]
                                          FROM @schema@.spaces s WHERE s.id = w.space_id))
-        LIMIT 300);
-    IF cardinality(newest) < 50 THEN
+        LIMIT coalesce(most, 0));
+    IF most IS NULL OR cardinality(newest) < most THEN
         WITH matches AS MATERIALIZED (
             SELECT w.id, w.space_id, w.created_at FROM @private@.search_words w
             WHERE w.words @@ wanted AND (place IS NULL OR w.space_id = place)
               AND (NOT differ OR w.words @@ (SELECT queries[array_position(languages, s.language)]
                                              FROM @schema@.spaces s WHERE s.id = w.space_id)))
         SELECT ARRAY(SELECT m.id FROM (SELECT * FROM matches ORDER BY created_at DESC OFFSET 0) AS m
-                     WHERE community_core.memoized($name$@schema@.may_read_space(uuid)$name$, m.space_id) LIMIT 300)
+                     WHERE community_core.memoized($name$@schema@.may_read_space(uuid)$name$, m.space_id) LIMIT most)
         INTO newest;
     END IF;
-    RETURN QUERY SELECT w.kind, w.id, ts_rank(w.words, wanted) FROM @private@.search_words w WHERE w.id = ANY (newest) AND w.words @@ wanted;
+    RETURN QUERY SELECT w.kind, w.id, ts_rank(w.words, wanted) FROM @private@.search_words w WHERE w.id = ANY (newest) AND w.words @@ wanted
+    ORDER BY w.created_at DESC;
 END;
 $$;
-COMMENT ON FUNCTION @private@.search_matches(text, uuid) IS
-    'Ranks the newest 300 texts with the words, in the spaces that the caller reads. For search, which asks the policies. Stable.';
-GRANT EXECUTE ON FUNCTION @private@.search_matches(text, uuid) TO anon, authenticated, service_role;
+COMMENT ON FUNCTION @private@.search_matches(text, uuid, integer) IS
+    'Ranks the texts with the words in the spaces that the caller reads, newest first. most: NULL for all. For search, which asks the policies. Stable.';
+GRANT EXECUTE ON FUNCTION @private@.search_matches(text, uuid, integer)
+    TO anon, authenticated, service_role;
 
 -- The body is parsed when the function is made, because callers cannot name search_matches.
+--
+-- Hidden texts, such as removed spam, must not count against the limit of 300. The newest 400
+-- matches usually leave enough, and the LIMIT then ends the query before it asks for all others.
 CREATE OR REPLACE FUNCTION search(
     query text, space_id uuid DEFAULT NULL, page_size integer DEFAULT 20, skip integer DEFAULT 0)
 RETURNS TABLE (kind text, id uuid, space_slug text, post_id uuid, title text, excerpt text,
                author_id uuid, author_name text, score integer, created_at timestamptz)
 LANGUAGE sql STABLE ROWS 20 SET search_path = pg_catalog, pg_temp
 BEGIN ATOMIC
-    WITH match AS MATERIALIZED (SELECT m.* FROM search_matches(search.query, search.space_id) m),
+    WITH newest AS MATERIALIZED (SELECT m.* FROM search_matches(search.query, search.space_id, 400) m),
+    match AS (
+        SELECT n.* FROM newest n
+        UNION ALL
+        SELECT m.* FROM search_matches(search.query, search.space_id, NULL) m
+        WHERE (SELECT count(*) FROM newest) >= 400 AND (m.kind, m.id) NOT IN (SELECT n.kind, n.id FROM newest n)),
     found AS (
-        SELECT m.kind, p.id, p.space_id, p.id AS post_id, p.title, p.body, p.author_id, p.score, p.created_at, m.rank
-        FROM match m JOIN posts p ON p.id = m.id WHERE m.kind = 'post'
-        UNION ALL
-        SELECT m.kind, a.id, a.space_id, p.id, p.title, a.body, a.author_id, a.score, a.created_at, m.rank
-        FROM match m JOIN answers a ON a.id = m.id JOIN posts p ON p.id = a.question_id WHERE m.kind = 'answer'
-        UNION ALL
-        SELECT m.kind, c.id, c.space_id, p.id, p.title, c.body, c.author_id, NULL::integer AS score, c.created_at, m.rank
-        FROM match m JOIN comments c ON c.id = m.id JOIN posts p ON p.id = c.post_id WHERE m.kind = 'comment'),
+        SELECT m.kind, t.*, m.rank FROM match m CROSS JOIN LATERAL (
+            SELECT p.id, p.space_id, p.id AS post_id, p.title, p.body, p.author_id, p.score, p.created_at
+            FROM posts p WHERE p.id = m.id AND m.kind = 'post'
+            UNION ALL
+            SELECT a.id, a.space_id, p.id, p.title, a.body, a.author_id, a.score, a.created_at
+            FROM answers a JOIN posts p ON p.id = a.question_id WHERE a.id = m.id AND m.kind = 'answer'
+            UNION ALL
+            SELECT c.id, c.space_id, p.id, p.title, c.body, c.author_id, NULL::integer AS score, c.created_at
+            FROM comments c JOIN posts p ON p.id = c.post_id WHERE c.id = m.id AND m.kind = 'comment'
+            LIMIT 1) AS t
+        LIMIT 300),
     page AS (
         SELECT f.* FROM found f ORDER BY f.rank DESC, f.created_at DESC, f.id
         LIMIT least(greatest(search.page_size, 0), 100) OFFSET greatest(search.skip, 0))
@@ -207,7 +220,7 @@ END;
 COMMENT ON FUNCTION search(text, uuid, integer, integer) IS
 $$Finds the posts, answers and comments that match a query and that the caller can read, best first.
 
-If a word is very frequent, only the newest 300 texts are ranked.
+If more than 300 texts match, only the newest 300 are ranked.
 Arguments:
 - query: The words to find, with `"a phrase"`, `or` and `-without`. Only the first 500 characters count. NULL finds nothing.
 - space_id: The space. NULL means all spaces.
