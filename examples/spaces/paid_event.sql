@@ -51,5 +51,5 @@ SELECT status FROM spaces.report_ticket_payment(:'ticket', 'pi_pears');
 -- At the door, the code of the ticket opens once.
 SET ROLE authenticated;
 SET request.jwt.claims = :'host';
-SELECT attended FROM spaces.check_in(:'code');
+SELECT attended FROM spaces.check_in(:'code', :'event');
 RESET ROLE;

@@ -41,7 +41,7 @@ INSERT INTO test.reasons VALUES
      '{admin_audit_log_head, admin_audit_log_seal, contact_exchange_choices_mutual, former_identifiers, former_user_identifiers,
        latest_answers, retention_log_head, retention_log_seal}'),
     ('internal, so no application has it', 'spaces',
-     '{announcements, audit_logs_head, audit_logs_seal, former_identifiers, retention_log_head, retention_log_seal, search_words,
-       space_guests, unmaintained, unused_profiles, webhook_secrets}'),
+     '{announcements, audit_logs_head, audit_logs_seal, deleted_positions, former_identifiers, retention_log_head, retention_log_seal,
+       search_words, space_guests, unused_profiles, webhook_secrets}'),
     ('internal, so no application has it', 'tenancy',
      '{audit_logs_head, audit_logs_seal, closed_organizations, former_identifiers, retention_log_head, retention_log_seal}');

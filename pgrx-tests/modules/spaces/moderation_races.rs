@@ -116,6 +116,9 @@ fn two_sanctions_on_one_post_reversed_at_once_bring_it_back() {
     let sanctions = ["removal", "quarantine"].map(|kind| {
         one(&mut client, &format!("SELECT id FROM spaces.sanction_content('post', (SELECT id FROM spaces.posts), '{kind}', 'x')"))
     });
+    client
+        .batch_execute("UPDATE spaces.sanctions SET by_staff = false")
+        .expect("sanctions that moderators may reverse");
     let reversals = sanctions.map(|id| format!("SELECT spaces.reverse_sanction('{id}')"));
     let outcome = meet(
         &database,

@@ -169,10 +169,10 @@ mod tests {
                 .map(|table| outcome(who, &format!("SELECT FROM spaces.{table}")))
                 .join(" ")
         };
-        assert_eq!(seen(As::Anonymous), "1 1 1 2 1");
+        assert_eq!(seen(As::Anonymous), "1 1 1 2 0");
         let delete = format!("SELECT spaces.delete_post('{question}')");
         run_as(As::Person(&other), &delete);
-        assert_eq!(seen(As::Anonymous), "1 1 1 2 1", "another's is not deleted");
+        assert_eq!(seen(As::Anonymous), "1 1 1 2 0", "another's is not deleted");
         run_as(As::Person(&author), &delete);
         assert_eq!(seen(As::Anonymous), "0 0 0 0 0");
         assert_eq!(seen(As::Person(&author)), "0 0 0 0 0");

@@ -12,7 +12,7 @@ CREATE OR REPLACE TRIGGER _protect_columns BEFORE INSERT OR UPDATE ON forum.comm
 FOR EACH ROW EXECUTE FUNCTION community_core.protect_row('{"immutable": ["author_id", "title"]}');
 CREATE OR REPLACE TRIGGER _protect_values BEFORE INSERT OR UPDATE ON forum.community_posts
 FOR EACH ROW EXECUTE FUNCTION community_core.apply_value_rules('{"columns": {"title": "text 20"}}');
-SELECT community_core.drop_retention_policy('spaces.donations', 'delete_settled_at');
+SELECT community_core.drop_retention_policy('spaces.report_evidence', 'delete_created_at');
 
 -- The release has changed three of these objects, and adds a trigger, a grant and an index to the table.
 UPDATE community_state.module_object SET definition = definition || ' '
@@ -27,7 +27,7 @@ WHERE schema = 'forum' AND relation = 'community_posts' AND name IN ('community_
 CREATE VIEW test.choices AS
 SELECT pg_get_triggerdef(oid) || tgenabled::text AS choice FROM pg_trigger
 WHERE tgrelid = 'forum.community_posts'::regclass AND tgname ~ '^(_protect|zz_)|updated_at$'
-UNION ALL SELECT tgname FROM pg_trigger WHERE tgrelid = 'spaces.donations'::regclass AND tgname ~ '^retention'
+UNION ALL SELECT tgname FROM pg_trigger WHERE tgrelid = 'spaces.report_evidence'::regclass AND tgname ~ '^retention'
 UNION ALL SELECT polname FROM pg_policy WHERE polrelid = 'forum.community_posts'::regclass
 UNION ALL SELECT concat_ws(' ', column_name, column_default, has_column_privilege('authenticated', 'forum.community_posts', column_name, 'UPDATE'))
           FROM information_schema.columns WHERE (table_schema, table_name) = ('forum', 'community_posts')

@@ -21,7 +21,7 @@ guest | SELECT * FROM front_page('hot') p LEFT JOIN profiles a ON a.id = p.autho
 2 | question := INSERT INTO posts (space_id, post_type, title) VALUES ({1}, 'question', 'Who eats my cabbage?') RETURNING id
 2 | INSERT INTO post_tags (post_id, tag_id) VALUES ({question}, {1})
 2 | UPDATE posts SET body = 'Round holes.' WHERE id = {question}
-3 | SELECT * FROM post_versions WHERE post_id = {question}
+2 | SELECT * FROM post_versions WHERE post_id = {question}
 3 | SELECT * FROM search('cabbage') | plans: the best plan depends on the words
 2 | bounty := INSERT INTO bounties (target_type, target_id, amount, currency, expires_at)
     VALUES ('question', {question}, 50, 'EUR', now() + interval '7 days') RETURNING id

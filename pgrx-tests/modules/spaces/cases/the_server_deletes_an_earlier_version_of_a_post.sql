@@ -18,7 +18,7 @@ SELECT test.equal(array_agg((space_id, entity_id, action, metadata #> '{old,vers
 FROM audit_logs WHERE entity_type = 'post_version';
 SELECT test.equal(count(*), 0, 'entries with the address') FROM audit_logs l WHERE l::text ~ 'Elm Road';
 UPDATE posts SET body = 'It has stopped.';
-SELECT test.be('anon');
+SELECT test.be(2);
 SELECT test.equal(array_agg(version_number ORDER BY version_number), '{2,3}') FROM post_versions;
 
 SELECT test.be('service_role');

@@ -170,7 +170,7 @@ fn at_two_doors_a_code_opens_one() {
     first
         .batch_execute("SELECT spaces.pay_ticket(id, 'pi_1') FROM spaces.event_tickets")
         .expect("paid");
-    let enter = format!("SELECT spaces.check_in('{code}')");
+    let enter = format!("SELECT spaces.check_in('{code}', '{EVENT}')");
     become_person(&mut first, &nth(1));
     first
         .batch_execute(&format!("BEGIN; {enter}"))

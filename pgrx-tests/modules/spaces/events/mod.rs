@@ -298,7 +298,7 @@ mod tests {
             "SELECT qr_code FROM spaces.event_tickets WHERE profile_id = '{ada}'"
         ));
         assert_eq!(code.len(), 64);
-        let enter = format!("SELECT attended::text FROM spaces.check_in('{code}')");
+        let enter = format!("SELECT attended::text FROM spaces.check_in('{code}', '{event}')");
         assert_eq!(outcome(As::Person(&ada), &enter), "42501");
         let elsewhere = super::super::space("public");
         let other = member(&elsewhere, "moderator");

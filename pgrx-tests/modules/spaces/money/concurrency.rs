@@ -356,7 +356,7 @@ fn two_workers_that_rotate_keys_get_different_rows_and_one_that_dies_loses_none(
 }
 
 #[test]
-fn what_was_paid_leaves_after_seven_years_and_a_donation_not_before_its_refunds() {
+fn a_policy_of_the_owner_deletes_payments_after_seven_years() {
     let world = world();
     let mut client = world.database.connect();
     client
@@ -379,6 +379,13 @@ fn what_was_paid_leaves_after_seven_years_and_a_donation_not_before_its_refunds(
             world.author
         ))
         .expect("an old bounty");
+    client
+        .batch_execute(
+            "SELECT community_core.create_retention_policy('spaces.donations', 'settled_at', '7 years', 'delete',
+                 condition => 'NOT EXISTS (SELECT FROM spaces.donations r WHERE r.refund_of = t.id)');
+             SELECT community_core.create_retention_policy('spaces.bounties', 'closed_at', '7 years', 'delete')",
+        )
+        .expect("policies");
     client
         .batch_execute("CALL community_core.apply_retention()")
         .expect("a run");

@@ -207,8 +207,8 @@ mod tests {
         }
         refused(&format!("payout_account_id = '{other}'"));
         let delete = format!("DELETE FROM spaces.payout_jobs WHERE id = '{job}'");
-        assert_eq!(outcome(As::Service, &delete), "23514");
         claimed(&account, "now()");
+        assert_eq!(outcome(As::Service, &delete), "23514");
         finish(&job, "1, external_id => 'po_kept'");
         refused("last_error = 'x'");
         refused("status = 'queued', external_id = NULL, processed_at = NULL");

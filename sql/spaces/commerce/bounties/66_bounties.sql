@@ -43,7 +43,7 @@ CREATE TABLE bounties (
         (closed_at IS NOT NULL) = (status IN ('cancelled', 'released', 'refunded')))
 );
 COMMENT ON TABLE bounties IS
-    'Rewards for a good answer or another task. funded: the amount is in escrow; disputed: it is held until staff decides; released: the recipient got it; refunded: the sponsor got it back. Kept for seven years.';
+    'Rewards for a good answer or another task. funded: the amount is in escrow; disputed: it is held until staff decides; released: the recipient got it; refunded: the sponsor got it back. It cannot be deleted for seven years after it was closed.';
 COMMENT ON COLUMN bounties.space_id IS
     'The target''s space, set by a trigger; no foreign key, so that it outlives the space.';
 COMMENT ON COLUMN bounties.sponsor_id IS
@@ -129,7 +129,7 @@ CREATE TABLE bounty_transactions (
     CONSTRAINT bounty_transactions_reference_check CHECK (char_length(reference) BETWEEN 1 AND 255)
 );
 COMMENT ON TABLE bounty_transactions IS
-    'The ledger of the bounties'' escrow, double-entry: each row takes amount from one account of its bounty and gives it to another. Append-only; rows are deleted with their bounty, seven years after it was closed.';
+    'The ledger of the bounties'' escrow, double-entry: each row takes amount from one account of its bounty and gives it to another. Append-only; rows are deleted only with their bounty.';
 COMMENT ON COLUMN bounty_transactions.number IS
     'The number of the transaction within its bounty, from 1, without gaps; set by a trigger.';
 COMMENT ON COLUMN bounty_transactions.recipient_id IS

@@ -101,6 +101,7 @@ DECLARE
     person CONSTANT uuid := coalesce(release_bounty.recipient_id, CASE bounty.target_type
                                      WHEN 'question' THEN @schema@.accepted_author(bounty.target_id) END);
 BEGIN
+    PERFORM @private@.require_account();
     IF NOT coalesce(bounty.sponsor_id = auth.uid(), false) AND NOT @schema@.is_staff() THEN
         RAISE EXCEPTION 'bounty % is not yours to release', bounty.id
             USING ERRCODE = 'insufficient_privilege', HINT = 'Its sponsor releases it; dispute_bounty asks staff to decide.';
@@ -135,6 +136,7 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     bounty CONSTANT @schema@.bounties := @schema@.lock_bounty(bounty_id);
 BEGIN
+    PERFORM @private@.require_account();
     IF NOT (coalesce(bounty.sponsor_id = auth.uid(), false) OR @schema@.is_staff()
             OR (bounty.target_type = 'question' AND EXISTS (
                 SELECT FROM @schema@.answers a WHERE a.question_id = bounty.target_id AND a.author_id = auth.uid()))) THEN
@@ -218,8 +220,7 @@ $$;
 COMMENT ON FUNCTION expire_bounties(int, timestamptz) IS
 $$Gives expired funded bounties back to their sponsors, oldest first, and returns them.
 
-A disputed bounty does not expire. `maintain()` calls it. Therefore refund the payments on the webhook `bounty.refunded`.
-`report_refund` sends it too, for a payment that has already gone back.
+A disputed bounty does not expire. Each payment is listed in `refunds_due`. `maintain()` calls it.
 Arguments:
 - how_many: The most rows to return.
 - at: The time that counts as the present.

@@ -1,7 +1,7 @@
 -- Queues one payout for each released bounty, as soon as its recipient has a verified account.
 
 -- Releasing a bounty and verifying an account both lock the recipient's profile. So the second of
--- two concurrent transactions sees the first, and queues the payout. Payouts are kept for seven
+-- two concurrent transactions sees the first, and queues the payout. A sent payout is kept for seven
 -- years, so a bounty that was closed within that time and has none was never paid.
 CREATE OR REPLACE FUNCTION enqueue_bounty_payouts(recipient_id uuid DEFAULT NULL) RETURNS bigint
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

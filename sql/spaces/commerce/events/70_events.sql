@@ -240,7 +240,7 @@ $$Cancels an event with its tickets, closes its waitlist, and notifies the holde
 Arguments:
 - event_id: The event.
 Errors:
-- 23514: The event is completed.
+- 23514: The event is completed, or is a draft, which you delete instead.
 - 42501: The event does not exist, or the caller does not moderate its space.
 Example:
 -- As Ada:

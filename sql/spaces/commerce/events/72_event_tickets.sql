@@ -52,7 +52,7 @@ COMMENT ON COLUMN event_tickets.status IS
 COMMENT ON COLUMN event_tickets.ticket_type IS
     'The name of the booked ticket type, or a text of the moderators.';
 COMMENT ON COLUMN event_tickets.price IS
-    'The price after the coupon. The application charges it and calls pay_ticket.';
+    'The price after the coupon. The application charges it and calls report_ticket_payment.';
 COMMENT ON COLUMN event_tickets.payment_id IS 'The payment provider''s id of the payment.';
 COMMENT ON COLUMN event_tickets.qr_code IS
     'The ticket''s secret code, with 244 random bits. check_in admits its holder once.';
@@ -227,9 +227,10 @@ BEGIN
     ELSE
         -- Booking again changes the type and the coupon, not the time that is left to pay.
         UPDATE @schema@.event_tickets t
-        SET ticket_type = coalesce(kind.name, t.ticket_type), ticket_type_id = kind.id, coupon_id = discount.id, price = due,
+        SET ticket_type = coalesce(kind.name, t.ticket_type), ticket_type_id = kind.id, coupon_id = discount.id,
+            price = due, currency = event.currency,
             -- A checkout that began at the old price must not pay this ticket.
-            id = CASE WHEN t.price = due THEN t.id ELSE gen_random_uuid() END,
+            id = CASE WHEN t.price = due AND t.currency IS NOT DISTINCT FROM event.currency THEN t.id ELSE gen_random_uuid() END,
             status = CASE WHEN due > 0 THEN 'unpaid' ELSE 'booked' END,
             reserved_until = CASE WHEN due > 0 AND t.status = 'unpaid' THEN t.reserved_until
                                   WHEN due > 0 THEN @schema@.payment_deadline(event) END

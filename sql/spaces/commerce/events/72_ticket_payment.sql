@@ -30,6 +30,9 @@ BEGIN
     ELSIF @private@.has_gone_back(pay_ticket.payment_id) THEN
         RAISE EXCEPTION 'payment % has gone back', pay_ticket.payment_id
             USING ERRCODE = 'check_violation', HINT = 'Collect a new payment.';
+    ELSIF NOT @private@.is_payment_id(pay_ticket.payment_id) THEN
+        RAISE EXCEPTION 'payment_id must have 1 to 255 characters, and must not look like a card number'
+            USING ERRCODE = 'check_violation', HINT = 'Pass the provider''s id of the payment, with a prefix if it is only a number.';
     END IF;
     PERFORM @private@.require_access(ticket.profile_id, event.space_id, 'Give the payment back.');
     UPDATE @schema@.event_tickets t SET status = 'booked', reserved_until = NULL, payment_id = pay_ticket.payment_id
@@ -47,7 +50,8 @@ Arguments:
 - payment_id: The provider's id of the payment.
 Errors:
 - 23505: The payment has paid another ticket.
-- 23514: The ticket does not exist or is not unpaid, the event is over or cancelled, the holder has lost access, or the payment has gone back.
+- 23514: The ticket does not exist or is not unpaid, the event is over or cancelled, the holder has lost access, the payment has gone back,
+  or its id is not valid.
 Example:
 -- As the service:
 SELECT status FROM pay_ticket(:'unpaid_ticket', 'pi_1');$$;

@@ -27,6 +27,8 @@ CREATE INDEX event_waitlist_all_idx ON event_waitlist (event_id);
 CREATE INDEX event_waitlist_profile_id_idx ON event_waitlist (profile_id);
 CREATE INDEX event_waitlist_created_at_idx ON event_waitlist (created_at)
     WHERE status NOT IN ('waiting', 'offered');
+CREATE INDEX event_waitlist_open_created_at_idx ON event_waitlist (created_at)
+    WHERE status IN ('waiting', 'offered');
 
 CREATE OR REPLACE TRIGGER _provide_profile
     BEFORE INSERT ON event_waitlist FOR EACH ROW

@@ -1,38 +1,47 @@
 -- Check-in at an event, its links, and how long attendance is kept.
 
-CREATE OR REPLACE FUNCTION check_in(qr_code text) RETURNS event_tickets
+CREATE OR REPLACE FUNCTION check_in(qr_code text, event_id uuid DEFAULT NULL) RETURNS event_tickets
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 DECLARE
     ticket @schema@.event_tickets;
+    event  @schema@.events;
 BEGIN
     SELECT t.* INTO ticket FROM @schema@.event_tickets t
     WHERE t.qr_code = check_in.qr_code AND @schema@.may_run_event(t.event_id) FOR NO KEY UPDATE;
+    SELECT e.* INTO event FROM @schema@.events e WHERE e.id = ticket.event_id;
     IF NOT FOUND THEN
         RAISE EXCEPTION 'no ticket of an event that you run has this code'
             USING ERRCODE = 'insufficient_privilege', HINT = 'Moderators of the space check in; look whether it is the right event.';
+    ELSIF event.id <> check_in.event_id THEN
+        RAISE EXCEPTION 'ticket % is for another event, "%"', ticket.id, event.title
+            USING ERRCODE = 'check_violation', HINT = 'Ask for a ticket of this event.';
+    ELSIF check_in.event_id IS NULL AND now() NOT BETWEEN event.start_at - interval '24 hours' AND event.end_at + interval '24 hours' THEN
+        RAISE EXCEPTION 'ticket % is for "%", which takes place from % to %', ticket.id, event.title, event.start_at, event.end_at
+            USING ERRCODE = 'check_violation', HINT = 'To admit more than 24 hours before or after an event, pass its event_id.';
     ELSIF ticket.status <> 'booked' OR ticket.checked_in_at IS NOT NULL THEN
         RAISE EXCEPTION 'ticket % is %', ticket.id, coalesce('in since ' || ticket.checked_in_at, ticket.status)
             USING ERRCODE = 'check_violation', HINT = 'A booked ticket opens the door once.';
     END IF;
-    PERFORM @private@.require_access(ticket.profile_id, e.space_id, 'Cancel the ticket.') FROM @schema@.events e WHERE e.id = ticket.event_id;
+    PERFORM @private@.require_access(ticket.profile_id, event.space_id, 'Cancel the ticket.');
     UPDATE @schema@.event_tickets t SET checked_in_at = now(), attended = true
     WHERE t.id = ticket.id RETURNING t.* INTO ticket;
     RETURN ticket;
 END;
 $$;
-COMMENT ON FUNCTION check_in(text) IS
+COMMENT ON FUNCTION check_in(text, uuid) IS
 $$Admits the holder of a ticket once, and returns the ticket.
 Arguments:
 - qr_code: The ticket's code.
+- event_id: The event at whose door the caller stands. NULL means any event, from 24 hours before its start until 24 hours after its end.
 Errors:
-- 23514: The ticket is already used or is not booked, or its holder has lost access.
+- 23514: The ticket is for another event or time, is already used or is not booked, or its holder has lost access.
 - 42501: No ticket of an event that the caller moderates has this code.
 Example:
 -- As Ada:
 SELECT qr_code FROM event_tickets WHERE id = :'ticket' \gset
-SELECT attended FROM check_in(:'qr_code');$$;
-GRANT EXECUTE ON FUNCTION check_in(text) TO authenticated, service_role;
+SELECT attended FROM check_in(:'qr_code', :'event');$$;
+GRANT EXECUTE ON FUNCTION check_in(text, uuid) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION @private@.is_listed_event(event_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

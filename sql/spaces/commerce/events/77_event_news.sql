@@ -39,8 +39,7 @@ COMMENT ON FUNCTION tell_of_move() IS
 CREATE OR REPLACE TRIGGER events_tell_moved
     AFTER UPDATE OF start_at, end_at, venue, location ON events FOR EACH ROW
     -- Redacting a deleted person's name in the venue must not announce that the event has moved.
-    WHEN (NEW.status = 'published'
-          AND (pg_trigger_depth() = 0 OR concat(NEW.venue, NEW.location) NOT LIKE '%…%')
+    WHEN (NEW.status = 'published' AND NOT @private@.is_erasing()
           AND (OLD.start_at, OLD.end_at, OLD.venue, OLD.location)
               IS DISTINCT FROM (NEW.start_at, NEW.end_at, NEW.venue, NEW.location))
     EXECUTE FUNCTION tell_of_move();

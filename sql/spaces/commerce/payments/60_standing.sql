@@ -93,3 +93,12 @@ END;
 $$;
 COMMENT ON FUNCTION @private@.is_unfunded_payout(text) IS
     'Internal. Checks whether the idempotency key of a payout names a bounty whose payment has gone back. Stable.';
+
+CREATE OR REPLACE FUNCTION @private@.is_payment_id(payment text) RETURNS boolean
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN char_length(payment) BETWEEN 1 AND 255 AND NOT community_core.looks_like_card_number(payment);
+END;
+$$;
+COMMENT ON FUNCTION @private@.is_payment_id(text) IS
+    'Internal. Checks whether reported_payments accepts a text as payment_id. Immutable.';

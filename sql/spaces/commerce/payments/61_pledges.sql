@@ -80,7 +80,7 @@ COMMENT ON COLUMN pledges.period IS 'The number of the next period to be charged
 COMMENT ON COLUMN pledges.next_charge_at IS
     'The beginning of that period, set by a trigger; NULL if nothing will be charged.';
 COMMENT ON COLUMN pledges.obstacle IS
-    'The reason for which the last claim did not charge the pledge: payment_method, payer, target, or target_gone, which cancels it. NULL after a charge.';
+    'The reason for which the last claim did not charge the pledge: amount (a trillion or more), payment_method, payer, target, or target_gone, which cancels it. NULL after a charge.';
 SELECT community_core.create_value_rules('pledges',
     '{"amount": "finite", "currency": "currency", "starts_at": "finite"}', quota => 'payments',
     checks => '{"pledges_currency_check": "currency must be a currency code of ISO 4217, such as EUR",

@@ -1,4 +1,4 @@
--- Donations, with fees and refunds. They are kept for seven years.
+-- Donations, with fees and refunds. They cannot be deleted for seven years.
 
 CREATE TABLE donations (
     id                uuid          NOT NULL DEFAULT uuid_v7(),
@@ -63,7 +63,7 @@ ALTER TABLE donations ADD CONSTRAINT donations_fee_amount_check CHECK (
 ALTER TABLE donations ADD CONSTRAINT donations_refund_of_check CHECK (
     refund_of IS NULL OR (refund_of <> id AND refunded_amount = 0 AND pledge_id IS NULL)) NOT VALID;
 COMMENT ON TABLE donations IS
-    'Donations. pending: the payment provider has not answered yet. Completed and failed rows change only by complete_donation and fail_donation, and are kept for seven years. A refund is a row of its own, with refund_of.';
+    'Donations. pending: the payment provider has not answered yet. Completed and failed rows change only by complete_donation and fail_donation, and cannot be deleted for seven years. A refund is a row of its own, with refund_of.';
 COMMENT ON COLUMN donations.profile_id IS 'The donor; NULL after the account is deleted.';
 COMMENT ON COLUMN donations.space_id IS
     'The target''s space, set by a trigger; no foreign key, so that it outlives the space.';
@@ -134,9 +134,11 @@ BEGIN
         END IF;
         RETURN OLD;
     END IF;
-    -- A fee that becomes known after the charge cannot change what the donor paid. A pledge is charged as it was claimed.
+    -- A fee that becomes known after the charge cannot change what the donor paid. A pledge is charged as it was claimed,
+    -- and a donation with the estimate that the server stored.
     NEW.charged_amount := CASE
-        WHEN OLD.charged_amount > 0 AND (OLD.status = 'completed' OR (OLD.pledge_id IS NOT NULL AND NEW.status <> 'pending'))
+        WHEN OLD.charged_amount > 0
+             AND (OLD.status = 'completed' OR ((OLD.pledge_id IS NOT NULL OR OLD.fee_amount > 0) AND NEW.status <> 'pending'))
             THEN OLD.charged_amount
         WHEN NEW.donor_covers_fees AND NEW.refund_of IS NULL THEN NEW.amount + NEW.fee_amount
         ELSE NEW.amount END;

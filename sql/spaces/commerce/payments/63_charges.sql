@@ -116,7 +116,8 @@ $$;
 COMMENT ON FUNCTION complete_donation(uuid, text, numeric, text) IS
 $$Records that a donation or refund has succeeded, even after it was declined, and returns its row.
 
-Call it again when the fee or the receipt arrives.
+Call it again when the fee or the receipt arrives. If the row already has an estimate of the fee, the real fee does not change
+`charged_amount`.
 Arguments:
 - donation_id: The donation or refund, by its id in `donations`.
 - external_id: The provider's id of the payment. NULL keeps the stored value.
@@ -143,6 +144,9 @@ BEGIN
         -- The report of a declined attempt can arrive after that of the successful one.
         RAISE EXCEPTION 'donation % is completed', donation_id
             USING ERRCODE = 'check_violation', HINT = 'If the money went back, record that with refund_donation.';
+    ELSIF donation.status = 'completed' AND definite IS NOT TRUE THEN
+        RAISE EXCEPTION 'refund % is completed, and a failure that is not definite cannot undo that', donation_id
+            USING ERRCODE = 'check_violation', HINT = 'If the provider says that the refund has failed, pass definite => true.';
     ELSIF donation.status <> 'failed' OR needs_key THEN
         IF failure IS NULL THEN
             RAISE EXCEPTION 'donation % fails without a reason', donation_id
@@ -166,7 +170,8 @@ Arguments:
 - failure: The reason.
 - definite: True if the provider says that no money moved. The row then gets a new `provider_key` for another attempt by the application.
 Errors:
-- 23514: The donation does not exist or is a completed charge, or the reason is missing.
+- 23514: The donation does not exist or is a completed charge, the refund is completed and the failure is not definite, or the reason is
+  missing.
 Example:
 -- As the service:
 SELECT status, failure FROM fail_donation(:'donation', 'card_declined');$$;
@@ -231,7 +236,7 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp A
 #variable_conflict use_column
 BEGIN
     IF NOT @schema@.is_staff()
-       AND NOT (donation_totals.target_type = 'profile' AND donation_totals.target_id = auth.uid())
+       AND (donation_totals.target_type = 'profile' AND donation_totals.target_id = auth.uid()) IS NOT TRUE
        AND NOT coalesce((SELECT t.space_id FROM @schema@.money_target_space(
                              donation_totals.target_type, donation_totals.target_id) t)
                         IN (SELECT @schema@.moderated_space_ids()), false) THEN

@@ -8,7 +8,7 @@ BEGIN
     PERFORM FROM @schema@.payment_methods m
     WHERE m.id = pledge.payment_method_id AND m.status = 'active' AND (m.expires_at IS NULL OR m.expires_at > at);
     RETURN coalesce(@private@.money_obstacle(pledge.profile_id, pledge.target_type, pledge.target_id),
-                    CASE WHEN NOT FOUND THEN 'payment_method' END);
+                    CASE WHEN pledge.amount >= 1e12 THEN 'amount' WHEN NOT FOUND THEN 'payment_method' END);
 END;
 $$;
 COMMENT ON FUNCTION @private@.pledge_obstacle(pledges, timestamptz) IS

@@ -1,4 +1,4 @@
--- Long-term care of payment records: encryption under new keys, the audit log, and retention.
+-- Long-term care of payment records: encryption under new keys, and the audit log.
 
 CREATE TABLE key_rotations (
     table_name   text        NOT NULL,
@@ -170,12 +170,3 @@ CREATE OR REPLACE TRIGGER bounties_record_dispute
     AFTER UPDATE OF dispute_status ON bounties FOR EACH ROW
     WHEN (OLD.dispute_status <> NEW.dispute_status)
     EXECUTE FUNCTION record_staff_action('bounty');
-
--- Payments are kept for seven years. A donation is kept as long as its refunds.
-SELECT community_core.create_retention_policy('donations', 'settled_at', '7 years', 'delete',
-    condition => 'NOT EXISTS (SELECT FROM @schema@.donations r WHERE r.refund_of = t.id)')
-WHERE NOT community_core.has_retention_policy('donations', 'delete_settled_at');
-SELECT community_core.create_retention_policy('payout_jobs', 'processed_at', '7 years', 'delete')
-WHERE NOT community_core.has_retention_policy('payout_jobs', 'delete_processed_at');
-SELECT community_core.create_retention_policy('bounties', 'closed_at', '7 years', 'delete')
-WHERE NOT community_core.has_retention_policy('bounties', 'delete_closed_at');

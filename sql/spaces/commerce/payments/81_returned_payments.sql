@@ -14,7 +14,6 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
         SELECT $name$@schema@.event_tickets $name$ || t.id,
                'its ticket is still booked; to keep the ticket after a full refund, set the reason in reported_payments',
                format('SELECT %s(%L)', $name$@schema@.cancel_ticket$name$, t.id)
-                   || @private@.sql_comment('Pass only full refunds and chargebacks to report_refund.')
                    || @private@.sql_comment(format(
                           'instead, if the refund was partial or the chargeback was won: UPDATE %s SET status = ''booked'' WHERE payment_id = %L;',
                           $name$@schema@.reported_payments$name$, r.payment_id))

@@ -113,7 +113,7 @@ CREATE TABLE payout_jobs (
         CHECK ((processed_at IS NOT NULL) = (status IN ('paid', 'dead')))
 );
 COMMENT ON TABLE payout_jobs IS
-    'The queue of payouts, one row per idempotency key; see enqueue_payout, claim_payout_jobs and finish_payout_job. The jobs of an account are paid one after the other, the oldest first. Kept for seven years.';
+    'The queue of payouts, one row per idempotency key; see enqueue_payout, claim_payout_jobs and finish_payout_job. The jobs of an account are paid one after the other, the oldest first. Once claimed or paid, a job cannot be deleted for seven years.';
 COMMENT ON COLUMN payout_jobs.status IS
     'One of: queued; processing, while a worker or the provider handles the job; paid; dead, if it failed too often or the money was returned. retry_payout_job queues a dead job again.';
 COMMENT ON COLUMN payout_jobs.attempts IS
@@ -196,10 +196,10 @@ CREATE OR REPLACE FUNCTION keep_payout_job() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     IF TG_OP = 'DELETE' THEN
-        IF OLD.processed_at IS NULL OR OLD.processed_at > now() - '7 years'::interval THEN
+        IF (OLD.status, OLD.attempts) <> ('queued', 0) AND (OLD.processed_at IS NULL OR OLD.processed_at > now() - '7 years'::interval) THEN
             RAISE EXCEPTION 'payout % is kept', OLD.id
                 USING ERRCODE = 'check_violation',
-                      HINT = 'Payouts are kept for seven years after they were processed.';
+                      HINT = 'A payout that was claimed or paid is kept for seven years after it was processed.';
         END IF;
         RETURN OLD;
     ELSIF TG_OP = 'UPDATE' THEN
@@ -230,7 +230,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION keep_payout_job() IS
-    'Trigger: refuses changes of the amount and the account, direct changes of a paid job, payments to an account that is not verified and active, and deletion within seven years (23514).';
+    'Trigger: refuses changes of the amount and the account, direct changes of a paid job, payments to an account that is not verified and active, and the deletion of a claimed or paid job within seven years (23514).';
 CREATE OR REPLACE TRIGGER payout_jobs_keep
     BEFORE UPDATE OR DELETE ON payout_jobs FOR EACH ROW EXECUTE FUNCTION keep_payout_job();
 -- Checks a new row after the INSERT, because a BEFORE trigger also fires for an upsert of an

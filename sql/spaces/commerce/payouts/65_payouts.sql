@@ -29,6 +29,8 @@ END;
 $$;
 COMMENT ON FUNCTION enqueue_payout(text, uuid, numeric, text, timestamptz) IS
 $$Queues a payout once, and returns its job.
+
+To correct a mistake, delete the job before its first claim, and queue another.
 Arguments:
 - idempotency_key: A key of your choice. A retry with the same key returns the same row.
 - payout_account_id: The account that receives the money.
@@ -184,6 +186,10 @@ BEGIN
     -- nothing.
     SELECT j.* INTO job FROM @schema@.payout_jobs j
     WHERE j.id = job_id AND j.attempts = attempt AND (attempt > 0 OR j.status = 'processing') FOR NO KEY UPDATE;
+    IF job.status = 'paid' AND failure IS NOT NULL AND NOT needs_key THEN
+        RAISE EXCEPTION 'payout % is paid, and a failure that is not definite cannot undo that', job_id
+            USING ERRCODE = 'check_violation', HINT = 'If the provider says that the money came back, pass definite => true.';
+    END IF;
     outcome := CASE
         WHEN NOT FOUND THEN NULL
         -- This payment has failed definitely, so the report of its success is the older one.
@@ -213,7 +219,7 @@ COMMENT ON FUNCTION finish_payout_job(uuid, int, text, text, timestamptz, boolea
 $$Records the result of a payout's latest claim.
 
 A failed payout is tried again after `spaces_payout_backoff` seconds, doubled with each attempt. Call the function again if the result
-changes. A paid job that fails is dead.
+changes. A paid job that fails definitely is dead.
 Arguments:
 - job_id: The job.
 - attempt: The number of the attempt, as the claim returned it.
@@ -225,6 +231,7 @@ Returns: False if the claim has passed to another worker, or the result is not n
 Errors:
 - 22023: The call has both `external_id` and `failure`, or neither.
 - 23505: Another payout has that `external_id`.
+- 23514: The job is paid, and the failure is not definite.
 Example:
 -- As the service:
 SELECT finish_payout_job(id, attempts, external_id => 'po_1') FROM claim_payout_jobs(1);$$;

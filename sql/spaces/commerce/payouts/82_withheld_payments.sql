@@ -36,11 +36,13 @@ RETURNS TABLE (object text, level text, value numeric, unit text, detail text, h
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     SELECT * FROM @private@.check_withheld_payouts()
     UNION ALL
+    SELECT * FROM @private@.check_lost_recipients()
+    UNION ALL
     SELECT $name$@schema@.bounties$name$, 'ok', count(*), 'rows',
            format('%s are released, and their payout waits for a verified account', count(*)), NULL
-    FROM (SELECT o.id, o.status FROM @schema@.bounties o
+    FROM (SELECT o.id, o.status, o.recipient_id FROM @schema@.bounties o
           WHERE o.closed_at > now() - interval '7 years' ORDER BY o.closed_at DESC LIMIT 1000) AS b
-    WHERE b.status = 'released' AND NOT @private@.has_lost_funding(b.id)
+    WHERE b.status = 'released' AND b.recipient_id IS NOT NULL AND NOT @private@.has_lost_funding(b.id)
       AND (SELECT true FROM @schema@.payout_jobs j WHERE j.idempotency_key = 'bounty:' || b.id) IS NULL
     HAVING count(*) > 0
     UNION ALL

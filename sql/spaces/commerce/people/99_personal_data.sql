@@ -24,12 +24,12 @@ SELECT community_core.declare_personal_data('payout_accounts', 'external_account
 SELECT community_core.declare_personal_data('payout_account_checks', 'kyc_metadata',
     holds => 'copy', erasure => 'The row is deleted.');
 SELECT community_core.declare_personal_data('payout_jobs', 'payout_account_id', holds => 'parent',
-    erasure => 'The payout stays with the closed account.');
+    erasure => 'The payout stays with the closed account. That of a bounty is deleted if it was never sent.');
 SELECT community_core.declare_personal_data('bounty_transactions', 'bounty_id', holds => 'parent',
     covers => '{recipient_id,reason}', stays => true,
     erasure => 'The ledger stays as it is, for accounting.');
 SELECT community_core.declare_personal_data('reported_payments', 'payment_id', holds => 'copy',
-    covers => '{target_id,refund_id}', stays => true,
+    covers => '{target_id,refund_id,partial_refund_ids}', stays => true,
     erasure => 'The provider''s references stay for accounting, and so that a refund that is due can be made.');
 SELECT community_core.declare_personal_data('event_tickets', 'profile_id', exclude => '{qr_code}');
 SELECT community_core.declare_personal_data('events', 'description', holds => 'copy',

@@ -276,8 +276,10 @@ END;
 $$;
 COMMENT ON FUNCTION @private@.has_readable_text(uuid) IS
     'Checks whether the caller can read a post, answer or comment of the person. Stable. For policies.';
-GRANT EXECUTE ON FUNCTION @private@.has_readable_text(uuid) TO anon;
+GRANT EXECUTE ON FUNCTION @private@.has_readable_text(uuid) TO anon, authenticated;
 
 -- Guests see the profiles of authors whose texts they can read, and no others.
 CREATE POLICY profiles_select_guest ON profiles FOR SELECT TO anon
     USING (@private@.has_readable_text(id));
+CREATE POLICY profiles_select_anonymous_sign_in ON profiles FOR SELECT TO authenticated
+    USING ((SELECT community_core.is_anonymous_guest()) AND @private@.has_readable_text(id));

@@ -38,7 +38,8 @@ COMMENT ON COLUMN direct_message_messages.body IS
 COMMENT ON COLUMN direct_message_messages.status IS
     'Either sent or deleted. A deleted message is removed permanently 12 months after deleted_at.';
 COMMENT ON COLUMN direct_message_messages.read_at IS 'The time at which the recipient read it.';
-CREATE INDEX direct_message_messages_thread_id_idx ON direct_message_messages (thread_id, id);
+CREATE INDEX direct_message_messages_thread_id_created_at_idx
+    ON direct_message_messages (thread_id, created_at, id);
 CREATE INDEX direct_message_messages_sender_id_idx ON direct_message_messages (sender_id);
 CREATE INDEX direct_message_messages_unread_idx ON direct_message_messages (thread_id)
     WHERE read_at IS NULL AND deleted_at IS NULL;
@@ -80,6 +81,7 @@ BEGIN
     IF NEW.sender_id IS DISTINCT FROM auth.uid() AND NOT community_core.is_service() THEN
         RETURN NEW;
     END IF;
+    PERFORM @private@.require_account();
     PERFORM @schema@.provide_profile(NEW.sender_id);
     -- Held, so that a block at this moment comes before or after.
     SELECT d.* INTO thread FROM @schema@.direct_messages d WHERE d.id = NEW.thread_id FOR NO KEY UPDATE;

@@ -55,33 +55,58 @@ $$;
 COMMENT ON FUNCTION @private@.unsanctioned_state(text, uuid, uuid) IS
     'Internal. Returns the state of a text that is neither deleted nor sanctioned: held while the report of an automatic rule is open. Stable.';
 
+-- Policies show a text from its hidden_until on, without waiting for expire_sanctions. So a text that
+-- awaits approval gets no hidden_until, whatever the end of its sanctions.
+CREATE OR REPLACE FUNCTION @private@.apply_sanctions(content_type text, content_id uuid)
+RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    content record;
+    holds   record;
+    is_held boolean;
+BEGIN
+    SELECT c.* INTO content FROM @schema@.content_of(content_type, content_id) c;
+    -- An upheld report normally comes with a permanent removal, whose reversal approves the text.
+    SELECT r.status <> 'dismissed' AND (r.status <> 'upheld' OR NOT EXISTS (
+               SELECT FROM @schema@.sanctions s
+               WHERE s.target_id = content_id AND s.target_type = content_type AND s.type = 'removal' AND s.expires_at IS NULL))
+    INTO is_held FROM @schema@.reports r
+    WHERE r.target_id = content_id AND r.target_type = content_type AND r.space_id = content.space_id AND r.automatic
+    ORDER BY r.status IN ('open', 'claimed') DESC, r.created_at DESC, r.id DESC LIMIT 1;
+    SELECT bool_or(s.type = 'removal') AS removed, count(*) AS sanctions,
+           CASE WHEN count(*) = count(s.expires_at) AND is_held IS NOT TRUE THEN max(s.expires_at) END AS until
+    INTO holds
+    FROM @schema@.active_sanctions s WHERE s.target_type = content_type AND s.target_id = content_id;
+    IF holds.sanctions > 0 THEN
+        PERFORM @schema@.set_content_state(content_type, content_id, CASE WHEN holds.removed THEN 'removed' ELSE 'quarantined' END, holds.until);
+    ELSIF content.state IN ('quarantined', 'removed') THEN
+        PERFORM @schema@.set_content_state(content_type, content_id, CASE WHEN is_held THEN 'held' ELSE 'published' END);
+    END IF;
+END;
+$$;
+COMMENT ON FUNCTION @private@.apply_sanctions(text, uuid) IS
+    'Internal. Removes or quarantines a locked text while a sanction on it holds, and publishes or holds it again once none does. Volatile.';
+
 CREATE OR REPLACE FUNCTION follow_content_sanction() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     content record;
-    holds   record;
 BEGIN
+    -- A sanction outlives a text that the server deletes, and must still be able to end.
+    IF TG_OP = 'UPDATE' AND NOT EXISTS (SELECT FROM @schema@.content_of(NEW.target_type, NEW.target_id)) THEN
+        RETURN NULL;
+    END IF;
     SELECT * INTO content FROM @schema@.lock_content(NEW.target_type, NEW.target_id);
     IF TG_OP = 'INSERT' AND (content.space_id <> NEW.space_id OR content.author_id IS DISTINCT FROM NEW.profile_id) THEN
         RAISE EXCEPTION '% % is not of % in space %', NEW.target_type, NEW.target_id, NEW.profile_id, NEW.space_id
             USING ERRCODE = 'foreign_key_violation', HINT = 'A sanction of content is against its author, in its space.';
     END IF;
-    SELECT pg_catalog.bool_or(s.type = 'removal') AS removed, pg_catalog.count(*) AS sanctions,
-           CASE WHEN pg_catalog.count(*) = pg_catalog.count(s.expires_at) THEN pg_catalog.max(s.expires_at) END AS until
-    INTO holds
-    FROM @schema@.active_sanctions s WHERE s.target_type = NEW.target_type AND s.target_id = NEW.target_id;
-    IF holds.sanctions > 0 THEN
-        PERFORM @schema@.set_content_state(NEW.target_type, NEW.target_id,
-            CASE WHEN holds.removed THEN 'removed' ELSE 'quarantined' END, holds.until);
-    ELSIF content.state IN ('quarantined', 'removed') THEN
-        PERFORM @schema@.set_content_state(NEW.target_type, NEW.target_id,
-            @private@.unsanctioned_state(NEW.target_type, NEW.target_id, content.space_id));
-    END IF;
+    PERFORM @private@.apply_sanctions(NEW.target_type, NEW.target_id);
     RETURN NULL;
 END;
 $$;
 COMMENT ON FUNCTION follow_content_sanction() IS
-    'Trigger: content is removed or quarantined while a sanction on it holds, and published or held again once none does. Errors: 23503 a sanction that is not against the author of the content in its space.';
+    'Trigger: applies the sanctions of a text, unless it no longer exists. Errors: 23503 a sanction that is not against the author of the content in its space.';
 CREATE OR REPLACE TRIGGER sanctions_follow_content
     AFTER INSERT OR UPDATE OF status, expires_at ON sanctions FOR EACH ROW
     WHEN (NEW.target_id IS NOT NULL) EXECUTE FUNCTION follow_content_sanction();
@@ -113,7 +138,7 @@ $$;
 COMMENT ON FUNCTION sanction_content(text, uuid, text, text, timestamptz) IS
 $$Hides a post, answer or comment, and returns the sanction.
 
-A sanction of deleted content takes effect if the author restores it.
+A sanction of deleted content takes effect if the author restores it. Held content stays hidden after the sanction, until it is approved.
 Arguments:
 - target_type: `post`, `answer` or `comment`.
 - target_id: The id of that content.

@@ -184,24 +184,22 @@ COMMENT ON FUNCTION screen_content() IS
     'Trigger: checks the texts of ordinary members against the enabled automod_rules of the space. A broken rule refuses the text with the rule''s message (23514), or holds it. As an AFTER trigger it reports the held text. Argument: post, answer or comment.';
 CREATE OR REPLACE TRIGGER posts_screen
     BEFORE INSERT ON posts FOR EACH ROW EXECUTE FUNCTION screen_content('post');
--- pg_trigger_depth() = 0 exempts UPDATEs made by triggers, so that a rule cannot block the
--- redaction of a deleted account's posts.
 CREATE OR REPLACE TRIGGER posts_screen_again
     BEFORE UPDATE OF title, body, content ON posts FOR EACH ROW
-    WHEN (pg_trigger_depth() = 0 AND (OLD.title, OLD.body, OLD.content)
-          IS DISTINCT FROM (NEW.title, NEW.body, NEW.content))
+    WHEN ((OLD.title, OLD.body, OLD.content) IS DISTINCT FROM (NEW.title, NEW.body, NEW.content)
+          AND NOT @private@.is_erasing())
     EXECUTE FUNCTION screen_content('post');
 CREATE OR REPLACE TRIGGER answers_screen
     BEFORE INSERT ON answers FOR EACH ROW EXECUTE FUNCTION screen_content('answer');
 CREATE OR REPLACE TRIGGER answers_screen_again
     BEFORE UPDATE OF body ON answers FOR EACH ROW
-    WHEN (pg_trigger_depth() = 0 AND OLD.body <> NEW.body)
+    WHEN (OLD.body <> NEW.body AND NOT @private@.is_erasing())
     EXECUTE FUNCTION screen_content('answer');
 CREATE OR REPLACE TRIGGER comments_screen
     BEFORE INSERT ON comments FOR EACH ROW EXECUTE FUNCTION screen_content('comment');
 CREATE OR REPLACE TRIGGER comments_screen_again
     BEFORE UPDATE OF body ON comments FOR EACH ROW
-    WHEN (pg_trigger_depth() = 0 AND OLD.body <> NEW.body)
+    WHEN (OLD.body <> NEW.body AND NOT @private@.is_erasing())
     EXECUTE FUNCTION screen_content('comment');
 
 -- AFTER triggers write the report: a BEFORE trigger also fires for a row that ON CONFLICT discards.

@@ -74,7 +74,7 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     resolved  @schema@.reports := @schema@.lock_case(resolve_report.report_id);
     automatic text;
-    held      boolean;
+    state     text;
 BEGIN
     IF resolution NOT IN ('upheld', 'dismissed') OR resolution IS NULL THEN
         RAISE EXCEPTION 'a report cannot be resolved as "%"', resolution
@@ -91,11 +91,15 @@ BEGIN
     -- Content that automod held for review is decided with the case.
     IF automatic IS NOT NULL AND EXISTS (SELECT FROM @schema@.content_of(resolved.target_type, resolved.target_id) c
                                          WHERE c.space_id = resolved.space_id) THEN
-        -- The author can restore deleted content, so the decision covers it too.
-        SELECT c.state IN ('held', 'deleted') INTO held FROM @schema@.lock_content(resolved.target_type, resolved.target_id) c;
-        IF held AND resolution = 'dismissed' THEN
+        SELECT c.state INTO state FROM @schema@.lock_content(resolved.target_type, resolved.target_id) c;
+        IF resolution = 'dismissed' AND state = 'held' THEN
             PERFORM @schema@.set_content_state(resolved.target_type, resolved.target_id, 'published');
-        ELSIF held THEN
+        ELSIF resolution = 'dismissed' THEN
+            PERFORM @private@.apply_sanctions(resolved.target_type, resolved.target_id);
+        -- The author can restore deleted content, and other sanctions end, so both need the removal too.
+        ELSIF state <> 'published' AND NOT EXISTS (
+                  SELECT FROM @schema@.active_sanctions s
+                  WHERE s.target_id = resolved.target_id AND s.target_type = resolved.target_type AND s.type = 'removal' AND s.expires_at IS NULL) THEN
             PERFORM @schema@.sanction_content(resolved.target_type, resolved.target_id, 'removal',
                                               coalesce(nullif(btrim(notes), ''), automatic));
         END IF;

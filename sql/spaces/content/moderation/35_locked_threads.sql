@@ -5,8 +5,7 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     thread uuid;
 BEGIN
-    -- The erasure of a person has no actor.
-    IF auth.uid() IS NULL OR @schema@.is_staff() THEN
+    IF auth.uid() IS NULL OR @private@.is_erasing() OR @schema@.is_staff() THEN
         RETURN NULL;
     END IF;
     CASE TG_TABLE_NAME
@@ -27,17 +26,14 @@ COMMENT ON FUNCTION @private@.refuse_locked_change() IS
     'Trigger: refuses (42501) a member who edits or restores a text in a locked thread, and a former member who restores one.';
 CREATE OR REPLACE TRIGGER posts_refuse_locked_change
     AFTER UPDATE OF title, body, content, state ON posts FOR EACH ROW
-    WHEN (pg_trigger_depth() = 0
-          AND ((OLD.title, OLD.body, OLD.content) <> (NEW.title, NEW.body, NEW.content)
-               OR (OLD.state = 'deleted' AND NEW.state <> 'deleted')))
+    WHEN ((OLD.title, OLD.body, OLD.content) <> (NEW.title, NEW.body, NEW.content)
+          OR (OLD.state = 'deleted' AND NEW.state <> 'deleted'))
     EXECUTE FUNCTION @private@.refuse_locked_change();
 CREATE OR REPLACE TRIGGER answers_refuse_locked_change
     AFTER UPDATE OF body, state ON answers FOR EACH ROW
-    WHEN (pg_trigger_depth() = 0
-          AND (OLD.body <> NEW.body OR (OLD.state = 'deleted' AND NEW.state <> 'deleted')))
+    WHEN (OLD.body <> NEW.body OR (OLD.state = 'deleted' AND NEW.state <> 'deleted'))
     EXECUTE FUNCTION @private@.refuse_locked_change();
 CREATE OR REPLACE TRIGGER comments_refuse_locked_change
     AFTER UPDATE OF body, state ON comments FOR EACH ROW
-    WHEN (pg_trigger_depth() = 0
-          AND (OLD.body <> NEW.body OR (OLD.state = 'deleted' AND NEW.state <> 'deleted')))
+    WHEN (OLD.body <> NEW.body OR (OLD.state = 'deleted' AND NEW.state <> 'deleted'))
     EXECUTE FUNCTION @private@.refuse_locked_change();

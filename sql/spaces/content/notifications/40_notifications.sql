@@ -171,7 +171,7 @@ CREATE OR REPLACE FUNCTION notify_people(people uuid[], type text, payload jsonb
 RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    IF @private@.is_large_audience(cardinality(people)) THEN
+    IF cardinality(people) > community_core.spaces_setting('notify_at_once') THEN
         INSERT INTO @private@.announcements (space_id, type, payload, recipient_ids)
         SELECT space_id, type, payload, array_agg(p.id)
         FROM (SELECT id, row_number() OVER () - 1 AS place FROM unnest(people) AS id WHERE id IS NOT NULL GROUP BY id) AS p

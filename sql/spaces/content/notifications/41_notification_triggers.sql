@@ -132,6 +132,12 @@ CREATE OR REPLACE TRIGGER answers_tell_accepted
 CREATE OR REPLACE FUNCTION tell_of_sanction() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+    -- Anybody can found a space, and could otherwise send unlimited mail to a stranger by banning them from it.
+    IF NOT coalesce(NEW.was_member, NEW.space_id IS NULL OR EXISTS (
+           SELECT FROM @schema@.space_members m
+           WHERE m.space_id = NEW.space_id AND m.profile_id = NEW.profile_id AND m.status <> 'pending' AND m.joined_at <= NEW.created_at)) THEN
+        RETURN NULL;
+    END IF;
     PERFORM @schema@.notify(NEW.profile_id, TG_ARGV[0],
         pg_catalog.jsonb_build_object('sanction_id', NEW.id, 'type', NEW.type,
                                       'target_type', NEW.target_type, 'target_id', NEW.target_id),
@@ -140,7 +146,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION tell_of_sanction() IS
-    'Trigger: a person learns of a sanction and of what became of an appeal, but not of a shadow_ban. Argument: the type of the notification.';
+    'Trigger: a person learns of a sanction and of what became of an appeal, unless it is a shadow_ban or the person did not belong to its space when it began. Argument: the type of the notification.';
 CREATE OR REPLACE TRIGGER sanctions_tell_imposed
     AFTER INSERT ON sanctions FOR EACH ROW WHEN (NEW.type <> 'shadow_ban' AND NEW.ended_at IS NULL)
     EXECUTE FUNCTION tell_of_sanction('sanction.imposed');

@@ -37,25 +37,6 @@ CREATE OR REPLACE VIEW @private@.waiting_announcements WITH (security_invoker) A
     SELECT a.id, a.created_at AS due_at FROM @private@.announcements a;
 COMMENT ON VIEW @private@.waiting_announcements IS 'Announcements that maintain() has yet to send.';
 
-CREATE TABLE @private@.unmaintained (
-    since timestamptz NOT NULL DEFAULT now(),
-    CONSTRAINT unmaintained_pkey PRIMARY KEY (since)
-);
-COMMENT ON TABLE @private@.unmaintained IS
-    'Has one row if the database was upgraded without ever having run maintain(). Until maintain() runs and deletes the row, notifications are written immediately instead of being queued.';
-
-CREATE OR REPLACE FUNCTION @private@.is_large_audience(people integer) RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    IF people > community_core.spaces_setting('notify_at_once') THEN
-        RETURN NOT EXISTS (SELECT FROM @private@.unmaintained);
-    END IF;
-    RETURN false;
-END;
-$$;
-COMMENT ON FUNCTION @private@.is_large_audience(integer) IS
-    'Checks whether the job notifies so many people, by the setting community_core.spaces_notify_at_once. Stable. For other functions.';
-
 CREATE OR REPLACE FUNCTION @private@.next_followers(news @private@.announcements, most integer)
 RETURNS uuid[]
 LANGUAGE plpgsql STABLE
@@ -77,7 +58,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION @private@.next_followers(@private@.announcements, integer) IS
-    'Returns the next followers of the space, tag or post of an announcement, in order. most: NULL for all. Stable. For other functions.';
+    'Returns the next followers of the space, tag or post of an announcement, in order. Stable. For other functions.';
 
 CREATE OR REPLACE FUNCTION @private@.tell_batch(news @private@.announcements, followers uuid[])
 RETURNS void
@@ -114,11 +95,11 @@ BEGIN
     followers := @private@.next_followers(news, most + 1);
     IF followers = '{}' OR @schema@.is_shadow_banned(news.author_id, space_id) THEN
         RETURN;
-    ELSIF @private@.is_large_audience(cardinality(followers)) THEN
+    ELSIF cardinality(followers) > most THEN
         INSERT INTO @private@.announcements (space_id, type, payload, author_id, excluded_ids)
         VALUES (news.space_id, news.type, news.payload, news.author_id, news.excluded_ids);
     ELSE
-        PERFORM @private@.tell_batch(news, CASE WHEN cardinality(followers) > most THEN @private@.next_followers(news, NULL) ELSE followers END);
+        PERFORM @private@.tell_batch(news, followers);
     END IF;
 END;
 $$;
@@ -134,7 +115,6 @@ DECLARE
     news      @private@.announcements;
     followers uuid[];
 BEGIN
-    DELETE FROM @private@.unmaintained WHERE true;
     SELECT a.* INTO news FROM @private@.announcements a ORDER BY a.id LIMIT 1 FOR UPDATE;
     IF NOT FOUND THEN
         RETURN false;

@@ -69,6 +69,8 @@ Example:
 SELECT channel FROM due_notifications(100) WHERE type = 'message.received' ORDER BY 1;$$;
 GRANT EXECUTE ON FUNCTION due_notifications(int, timestamptz) TO service_role;
 
+-- A worker never gets an outdated row, so that row would stay pending: due_notifications would check
+-- it at every call, and status() would report a queue that does not move.
 -- Reads only the oldest 1,000 rows of each channel, because in an application without a worker all
 -- notifications stay pending.
 CREATE OR REPLACE FUNCTION drop_outdated_notifications() RETURNS void
@@ -82,4 +84,4 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
         WHERE @private@.is_outdated(n.news, now())));
 $$;
 COMMENT ON FUNCTION drop_outdated_notifications() IS
-    'Internal. Deletes the outdated ones among the 1,000 oldest unsent notifications of each channel, for workers that read the table. Volatile. For maintain().';
+    'Internal. Deletes the outdated ones among the 1,000 oldest unsent notifications of each channel. Volatile. For maintain().';

@@ -171,10 +171,9 @@ COMMENT ON FUNCTION check_required_sections() IS
 CREATE OR REPLACE TRIGGER posts_check_required_sections
     BEFORE INSERT ON posts FOR EACH ROW
     WHEN (NEW.template_id IS NOT NULL) EXECUTE FUNCTION check_required_sections();
--- pg_trigger_depth() = 0 exempts the redaction of a deleted account's posts, which a trigger does.
 CREATE OR REPLACE TRIGGER posts_check_required_sections_again
     BEFORE UPDATE OF template_id, content ON posts FOR EACH ROW
-    WHEN (NEW.template_id IS NOT NULL AND pg_trigger_depth() = 0)
+    WHEN (NEW.template_id IS NOT NULL AND NOT @private@.is_erasing())
     EXECUTE FUNCTION check_required_sections();
 
 -- Updates the membership at most every five minutes, so that a busy author does not rewrite it with

@@ -18,7 +18,7 @@ CREATE TABLE post_versions (
     CONSTRAINT post_versions_version_number_check CHECK (version_number > 0)
 );
 COMMENT ON TABLE post_versions IS
-    'Every version of every post, including the present one. People who see the post read them; a trigger writes them. The server can delete an earlier version.';
+    'Every version of every post, including the present one. The post''s author and the moderators read them; a trigger writes them. The server can delete an earlier version.';
 COMMENT ON COLUMN post_versions.version_number IS 'From 1. A version that the server has deleted leaves a gap.';
 COMMENT ON COLUMN post_versions.content IS 'The value of posts.content in this version.';
 COMMENT ON COLUMN post_versions.metadata IS
@@ -27,10 +27,21 @@ COMMENT ON COLUMN post_versions.created_by IS
     'The author of this version; NULL after the account is deleted, or if nobody was signed in.';
 CREATE INDEX post_versions_created_by_idx ON post_versions (created_by);
 
--- may_read_post applies the policies of posts, and memoized calls it once for each post.
+-- An earlier version can contain what a moderator has edited out, or what automod held.
+CREATE OR REPLACE FUNCTION @private@.may_read_versions(post_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM @schema@.posts p WHERE p.id = post_id
+                     AND ((p.author_id = auth.uid() AND p.state <> 'deleted') OR @schema@.may_moderate(p.space_id)));
+END;
+$$;
+COMMENT ON FUNCTION @private@.may_read_versions(uuid) IS
+    'Checks whether the caller wrote a post and has not deleted it, or moderates its space. Stable. For policies.';
+GRANT EXECUTE ON FUNCTION @private@.may_read_versions(uuid) TO anon, authenticated;
+-- Guests get no rows instead of an error, so that a request which embeds versions still works.
 CREATE POLICY post_versions_select_reader ON post_versions
     FOR SELECT TO anon, authenticated
-    USING (community_core.memoized('may_read_post(uuid)', post_id));
+    USING (@private@.may_read_versions(post_id));
 
 -- The UPDATE of the post locks its row until the commit, so concurrent changes cannot take the same
 -- number.
@@ -58,10 +69,8 @@ CREATE OR REPLACE TRIGGER posts_record_first_version
     AFTER INSERT ON posts FOR EACH ROW EXECUTE FUNCTION record_version();
 CREATE OR REPLACE TRIGGER posts_record_version
     AFTER UPDATE OF title, body, content ON posts FOR EACH ROW
-    -- The redaction of a deleted account's posts runs in a trigger, and must not create a version.
-    WHEN (pg_trigger_depth() = 0
-          AND (OLD.title, OLD.body, OLD.content)
-              IS DISTINCT FROM (NEW.title, NEW.body, NEW.content))
+    WHEN ((OLD.title, OLD.body, OLD.content) IS DISTINCT FROM (NEW.title, NEW.body, NEW.content)
+          AND NOT @private@.is_erasing())
     EXECUTE FUNCTION record_version();
 
 -- A version is deleted with its post. If its author's account is deleted, the version loses the
@@ -73,23 +82,24 @@ CREATE OR REPLACE TRIGGER posts_record_version
 CREATE OR REPLACE FUNCTION refuse_change_of_version() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    IF TG_OP = 'DELETE' AND pg_trigger_depth() = 1 AND community_core.is_service() THEN
+    IF pg_trigger_depth() > 1
+       AND pg_has_role(current_user, (SELECT c.relowner FROM pg_class c WHERE c.oid = TG_RELID), 'USAGE') THEN
+        IF TG_OP = 'DELETE' THEN
+            IF NOT EXISTS (SELECT FROM @schema@.posts p WHERE p.id = OLD.post_id) THEN
+                RETURN OLD;
+            END IF;
+        ELSIF (NEW.id, NEW.post_id, NEW.version_number, NEW.created_at) = (OLD.id, OLD.post_id, OLD.version_number, OLD.created_at)
+              AND (@private@.is_erasing() OR (NEW.created_by IS NULL AND (NEW.content, NEW.metadata) = (OLD.content, OLD.metadata))) THEN
+            RETURN NEW;
+        END IF;
+    END IF;
+    IF TG_OP = 'DELETE' AND community_core.is_service() THEN
         PERFORM FROM @schema@.post_versions v WHERE v.post_id = OLD.post_id AND v.version_number > OLD.version_number;
         IF FOUND THEN
             RETURN OLD;
         END IF;
         RAISE EXCEPTION 'version % of post % is the present one, and cannot be deleted', OLD.version_number, OLD.post_id
             USING ERRCODE = 'insufficient_privilege', HINT = 'Edit the post first: that makes a new version.';
-    ELSIF pg_trigger_depth() > 1
-       AND pg_has_role(current_user, (SELECT c.relowner FROM pg_class c WHERE c.oid = TG_RELID), 'USAGE') THEN
-        IF TG_OP = 'DELETE' THEN
-            IF NOT EXISTS (SELECT FROM @schema@.posts p WHERE p.id = OLD.post_id) THEN
-                RETURN OLD;
-            END IF;
-        ELSIF (NEW.id, NEW.post_id, NEW.version_number, NEW.created_at)
-              = (OLD.id, OLD.post_id, OLD.version_number, OLD.created_at) THEN
-            RETURN NEW;
-        END IF;
     END IF;
     RAISE EXCEPTION 'version % of post % cannot be changed', OLD.version_number, OLD.post_id
         USING ERRCODE = 'insufficient_privilege', HINT = 'Edit the post: that makes a new version.';

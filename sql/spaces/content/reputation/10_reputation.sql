@@ -48,7 +48,7 @@ CREATE INDEX reputation_aggregates_last_decay_at_idx ON reputation_aggregates (l
 CREATE POLICY reputation_aggregates_select_reader ON reputation_aggregates
     FOR SELECT TO authenticated
     USING (profile_id = (SELECT auth.uid())
-           OR ((SELECT auth.uid()) IS NOT NULL
+           OR ((SELECT @private@.caller_id()) IS NOT NULL
                AND community_core.memoized('may_read_space(uuid)', space_id)));
 
 CREATE TABLE reputation_events (
@@ -181,7 +181,8 @@ RETURNS double precision
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     IF reputation.profile_id IS DISTINCT FROM auth.uid()
-       AND NOT @schema@.may_read_space(reputation.space_id) THEN
+       AND (@schema@.may_read_space(reputation.space_id)
+            AND (@private@.caller_id() IS NOT NULL OR community_core.is_service())) IS NOT TRUE THEN
         RETURN NULL;
     END IF;
     RETURN coalesce((
@@ -193,7 +194,7 @@ $$;
 COMMENT ON FUNCTION reputation(uuid, uuid, timestamptz) IS
 $$Returns a person's reputation in a space after decay, or 0 if the person has none.
 
-The result is NULL for another person in a space that the caller cannot read.
+The result is NULL for another person if the caller is a guest or cannot read the space.
 Arguments:
 - profile_id: The person, by the id of the account.
 - space_id: The space.
@@ -216,7 +217,9 @@ BEGIN
             USING ERRCODE = 'invalid_parameter_value', HINT = 'Give a batch of at least 1 and a moment.';
     END IF;
     UPDATE @schema@.reputation_aggregates a
-    SET decayed_points = a.decayed_points * @schema@.decay_factor(decay_reputation.at - a.last_decay_at),
+    -- PostgreSQL raises an error if a product underflows to 0, so one faded row would stop the whole batch.
+    SET decayed_points = CASE WHEN abs(a.decayed_points) < 1e-9 THEN 0
+                              ELSE a.decayed_points * @schema@.decay_factor(decay_reputation.at - a.last_decay_at) END,
         last_decay_at = decay_reputation.at
     WHERE (a.profile_id, a.space_id) IN (
         SELECT d.profile_id, d.space_id FROM @schema@.reputation_aggregates d

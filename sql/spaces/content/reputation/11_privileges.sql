@@ -66,11 +66,9 @@ BEGIN
         SELECT FROM @schema@.space_members m
         WHERE m.space_id = has_privilege.space_id AND m.profile_id = has_privilege.profile_id
           -- The answer depends on sanctions, and on members of private spaces.
-          AND (m.profile_id = auth.uid() OR @schema@.may_moderate(m.space_id))
+          AND (m.profile_id = @private@.caller_id() OR @schema@.may_moderate(m.space_id))
           AND (m.status = 'active' OR m.banned_until <= now())
-          AND NOT EXISTS (SELECT FROM @schema@.active_sanctions s
-                          WHERE s.profile_id = m.profile_id
-                            AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = m.space_id)))
+          AND NOT @private@.is_barred(m.profile_id, m.space_id)
           AND (m.role IN ('owner', 'moderator')
                OR EXISTS (SELECT FROM @schema@.privilege_thresholds t
                           WHERE t.space_id = m.space_id AND t.action = has_privilege.action
@@ -80,7 +78,7 @@ $$;
 COMMENT ON FUNCTION has_privilege(uuid, uuid, text) IS
 $$Checks whether a person has a privilege in a space.
 
-The person must be an active member who is not banned. Owners and moderators have every privilege, and others need the reputation in
+The person must be an active member who is neither banned nor soft-deleted. Owners and moderators have every privilege, and others need the reputation in
 `privilege_thresholds`. The result is false for another person unless the caller moderates the space.
 Arguments:
 - profile_id: The person, by the id of the account.

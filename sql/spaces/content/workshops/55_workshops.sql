@@ -32,12 +32,15 @@ CREATE INDEX workshops_space_id_idx ON workshops (space_id, status);
 CREATE OR REPLACE FUNCTION keep_lifecycle() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    IF NEW.status <> OLD.status
-          AND (OLD.status, NEW.status) NOT IN (('draft', 'published'), ('draft', 'cancelled'),
-                                               ('published', 'completed'), ('published', 'cancelled')) THEN
+    -- Everybody who reads the space sees a cancelled row.
+    IF OLD.status = 'draft' AND NEW.status = 'cancelled' THEN
+        RAISE EXCEPTION '% % is a draft, and cancelling it would publish it', TG_TABLE_NAME, NEW.id
+            USING ERRCODE = 'check_violation', HINT = 'Delete the draft instead.';
+    ELSIF NEW.status <> OLD.status
+          AND (OLD.status, NEW.status) NOT IN (('draft', 'published'), ('published', 'completed'), ('published', 'cancelled')) THEN
         RAISE EXCEPTION '% % is % and does not become %', TG_TABLE_NAME, NEW.id, OLD.status, NEW.status
             USING ERRCODE = 'check_violation',
-                  HINT = 'A draft is published or cancelled; what is published is completed or cancelled; both are final.';
+                  HINT = 'A draft is published; what is published is completed or cancelled; both are final.';
     END IF;
     RETURN NEW;
 END;

@@ -138,7 +138,7 @@ CREATE POLICY workshop_enrollments_insert_own ON workshop_enrollments
                 AND @private@.may_enroll(workshop_id));
 CREATE POLICY workshop_enrollments_update_party ON workshop_enrollments
     FOR UPDATE TO authenticated
-    USING (profile_id = (SELECT auth.uid())
+    USING ((profile_id = (SELECT auth.uid()) AND (SELECT @private@.require_account()))
            OR workshop_id = ANY (ARRAY(SELECT moderated_workshop_ids())));
 SELECT community_core.protect_columns('workshop_enrollments', maintained => '{updated_at}',
     immutable => '{workshop_id,profile_id}', server => '{completed_at,created_at}',

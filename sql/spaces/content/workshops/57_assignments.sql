@@ -90,10 +90,12 @@ COMMENT ON FUNCTION receive_submission() IS
     'Trigger: sets submitted_at and is_late, and refuses to replace a graded submission (23514).';
 CREATE OR REPLACE TRIGGER assignment_submissions_receive
     BEFORE INSERT ON assignment_submissions FOR EACH ROW EXECUTE FUNCTION receive_submission();
--- An UPDATE that clears submission_url anonymizes the row, and is not a new submission.
+-- An UPDATE that clears submission_url anonymizes the row, and is not a new submission. Neither is
+-- the change of is_late that a trigger makes when the assignment gets another due_at.
 CREATE OR REPLACE TRIGGER assignment_submissions_receive_again
     BEFORE UPDATE OF submission_url, submitted_at, is_late ON assignment_submissions FOR EACH ROW
-    WHEN (NEW.submission_url IS NOT NULL AND pg_trigger_depth() = 0
+    WHEN (NEW.submission_url IS NOT NULL
+          AND (pg_trigger_depth() = 0 OR OLD.submission_url IS DISTINCT FROM NEW.submission_url)
           AND (OLD.submission_url, OLD.submitted_at, OLD.is_late)
               IS DISTINCT FROM (NEW.submission_url, NEW.submitted_at, NEW.is_late))
     EXECUTE FUNCTION receive_submission();

@@ -20,13 +20,15 @@ SELECT community_core.create_value_rules('profiles',
     '{"display_name": "name", "avatar_url": "link"}');
 
 CREATE POLICY profiles_select_signed_in ON profiles
-    FOR SELECT TO authenticated USING ((SELECT auth.uid()) IS NOT NULL);
+    FOR SELECT TO authenticated USING ((SELECT @private@.caller_id()) IS NOT NULL);
 CREATE POLICY profiles_insert_own ON profiles
     FOR INSERT TO authenticated
-    WITH CHECK (id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'id'));
+    WITH CHECK ((SELECT @private@.require_account())
+                AND (id = (SELECT auth.uid())
+                     OR community_core.refuse_other_person(tableoid, 'id')));
 CREATE POLICY profiles_update_own ON profiles
     FOR UPDATE TO authenticated USING (id = (SELECT auth.uid()))
-    WITH CHECK (id = (SELECT auth.uid()));
+    WITH CHECK (id = (SELECT auth.uid()) AND (SELECT @private@.require_account()));
 SELECT community_core.protect_columns('profiles', server => '{created_at}');
 
 CREATE OR REPLACE FUNCTION is_staff() RETURNS boolean
@@ -35,7 +37,7 @@ BEGIN
     RETURN community_core.is_service()
         OR (coalesce(auth.jwt() #> '{app_metadata,staff}'
                      @> to_jsonb((parse_ident($name$@schema@$name$))[1]), false)
-            AND auth.uid() IS NOT NULL);
+            AND @private@.has_account());
 END;
 $$;
 COMMENT ON FUNCTION is_staff() IS
@@ -143,6 +145,10 @@ BEGIN
         END IF;
         RETURN NEW;
     END IF;
+    -- A row of reputation is a side effect, which must not stop an account from deleting itself.
+    IF TG_TABLE_NAME <> 'reputation_aggregates' AND to_jsonb(NEW) ->> TG_ARGV[0] = auth.uid()::text THEN
+        PERFORM @private@.require_account();
+    END IF;
     -- A field is looked up only where its branch runs.
     CASE TG_ARGV[0]
         WHEN 'author_id' THEN PERFORM @schema@.provide_profile(NEW.author_id);
@@ -161,14 +167,4 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION provide_profile_of_row() IS
-    'Trigger: creates the profile that a new row refers to. Argument: the column. So an account can use every table right after sign-up.';
-
-CREATE OR REPLACE FUNCTION @private@.is_closed_account(person_id uuid) RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    PERFORM FROM auth.users u WHERE u.id = is_closed_account.person_id AND to_jsonb(u.*) ->> 'deleted_at' IS NOT NULL;
-    RETURN FOUND;
-END;
-$$;
-COMMENT ON FUNCTION @private@.is_closed_account(uuid) IS
-    'Internal. Checks whether an account is soft-deleted. NULL gives false. Stable.';
+    'Trigger: creates the profile that a new row refers to. Argument: the column. So an account can use every table right after sign-up. Refuses (42501) the own row of a soft-deleted account or an anonymous sign-in.';

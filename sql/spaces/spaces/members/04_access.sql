@@ -29,9 +29,20 @@ Example:
 SELECT is_site_banned();$$;
 GRANT EXECUTE ON FUNCTION is_site_banned() TO authenticated, service_role;
 
+CREATE OR REPLACE FUNCTION @private@.is_shut_out() RETURNS boolean
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN NOT @private@.has_account() OR @schema@.is_site_banned();
+END;
+$$;
+COMMENT ON FUNCTION @private@.is_shut_out() IS
+    'Checks whether the caller''s memberships give no access: the caller is a guest, soft-deleted, or banned from the site. Stable. For policies.';
+GRANT EXECUTE ON FUNCTION @private@.is_shut_out() TO anon, authenticated, service_role;
+
 CREATE OR REPLACE VIEW @private@.known_spaces AS
 SELECT m.space_id FROM space_members m
-WHERE m.profile_id = auth.uid() AND (m.status <> 'banned' OR m.banned_until <= now());
+WHERE m.profile_id = auth.uid() AND (m.status <> 'banned' OR m.banned_until <= now())
+  AND NOT (SELECT @private@.is_shut_out());
 COMMENT ON VIEW @private@.known_spaces IS
     'The spaces that the caller has joined, has asked to join or is invited to. For policies.';
 GRANT SELECT ON @private@.known_spaces TO anon, authenticated;
@@ -60,9 +71,10 @@ GRANT EXECUTE ON FUNCTION visible_space_ids() TO anon, authenticated, service_ro
 CREATE OR REPLACE VIEW own_memberships WITH (security_barrier = true) AS
 SELECT m.space_id, m.role
 FROM space_members m
-WHERE m.profile_id = auth.uid() AND (m.status = 'active' OR m.banned_until <= now());
+WHERE m.profile_id = auth.uid() AND (m.status = 'active' OR m.banned_until <= now())
+  AND NOT (SELECT @private@.is_shut_out());
 COMMENT ON VIEW own_memberships IS
-    'The spaces in which the caller is an active member, with the caller''s role in each.';
+    'The spaces in which the caller is an active member, with the caller''s role in each. A person who is soft-deleted or banned from the site has none.';
 GRANT SELECT ON own_memberships TO service_role;
 
 CREATE OR REPLACE FUNCTION readable_space_ids() RETURNS SETOF uuid
@@ -107,7 +119,7 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp A
 BEGIN
     RETURN QUERY
     SELECT m.space_id FROM @schema@.space_members m
-    WHERE m.profile_id = (SELECT auth.uid()) AND m.role IN ('owner', 'moderator') AND NOT (SELECT @schema@.is_site_banned())
+    WHERE m.profile_id = (SELECT auth.uid()) AND m.role IN ('owner', 'moderator') AND NOT (SELECT @private@.is_shut_out())
     UNION ALL
     SELECT s.id FROM @schema@.spaces s WHERE (SELECT @schema@.is_staff());
 END;
@@ -127,7 +139,7 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp A
 BEGIN
     RETURN QUERY
     SELECT m.space_id FROM @schema@.space_members m
-    WHERE m.profile_id = (SELECT auth.uid()) AND m.role = 'owner' AND NOT (SELECT @schema@.is_site_banned())
+    WHERE m.profile_id = (SELECT auth.uid()) AND m.role = 'owner' AND NOT (SELECT @private@.is_shut_out())
     UNION ALL
     SELECT s.id FROM @schema@.spaces s WHERE (SELECT @schema@.is_staff());
 END;

@@ -25,12 +25,10 @@ GRANT EXECUTE ON FUNCTION may_see_space(uuid) TO anon, authenticated, service_ro
 CREATE OR REPLACE FUNCTION may_read_space(space_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    IF auth.uid() IS NOT NULL THEN
+    PERFORM FROM @schema@.spaces s WHERE s.id = space_id AND (s.visibility = 'public' OR @schema@.is_staff());
+    IF NOT FOUND AND auth.uid() IS NOT NULL THEN
         -- With all columns of the view, the plan is the index scan alone.
         PERFORM m.* FROM @schema@.own_memberships m WHERE m.space_id = may_read_space.space_id;
-    END IF;
-    IF NOT FOUND THEN
-        PERFORM FROM @schema@.spaces s WHERE s.id = space_id AND (s.visibility = 'public' OR @schema@.is_staff());
     END IF;
     RETURN FOUND;
 END;
@@ -81,8 +79,10 @@ COMMENT ON VIEW @private@.writable_spaces IS
 CREATE OR REPLACE FUNCTION may_write_in(space_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    PERFORM FROM @private@.writable_spaces w WHERE w.id = space_id AND w.profile_id = auth.uid();
-    RETURN FOUND;
+    -- This is has_account written out, because every post, comment and vote would pay for the call.
+    PERFORM FROM @private@.writable_spaces w, (SELECT NULL::timestamptz AS deleted_at) AS fallback
+    WHERE w.id = space_id AND w.profile_id = auth.uid() AND (SELECT deleted_at IS NULL FROM auth.users u WHERE u.id = w.profile_id);
+    RETURN FOUND AND NOT community_core.is_anonymous_guest();
 END;
 $$;
 COMMENT ON FUNCTION may_write_in(uuid) IS
@@ -98,7 +98,7 @@ GRANT EXECUTE ON FUNCTION may_write_in(uuid) TO authenticated, service_role;
 CREATE OR REPLACE FUNCTION may_take_part(space_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN auth.uid() IS NOT NULL AND @schema@.may_read_space(space_id)
+    RETURN @private@.has_account() AND @schema@.may_read_space(space_id)
         AND NOT @private@.is_banned(auth.uid(), space_id)
         AND NOT EXISTS (SELECT FROM @schema@.space_members m
                         WHERE m.profile_id = auth.uid() AND m.space_id = may_take_part.space_id AND m.status = 'banned');
@@ -124,7 +124,7 @@ BEGIN
     END IF;
     PERFORM FROM @schema@.space_members m
     WHERE m.space_id = may_moderate.space_id AND m.profile_id = auth.uid() AND m.role IN ('owner', 'moderator');
-    RETURN FOUND AND NOT @schema@.is_site_banned();
+    RETURN FOUND AND NOT @private@.is_shut_out();
 END;
 $$;
 COMMENT ON FUNCTION may_moderate(uuid) IS

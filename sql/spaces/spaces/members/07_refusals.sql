@@ -11,11 +11,12 @@ BEGIN
         RAISE EXCEPTION 'person % is banned from this site', auth.uid() USING ERRCODE = 'insufficient_privilege',
             HINT = 'A ban ends when it expires or an appeal reverses it.';
     END IF;
+    PERFORM @private@.require_account();
     RETURN auth.uid();
 END;
 $$;
 COMMENT ON FUNCTION require_signed_in() IS
-    'Returns the caller''s id; for other functions. Stable. Errors: 42501 nobody is signed in, or the caller is banned from the site. Example: SELECT require_signed_in()';
+    'Returns the caller''s id; for other functions. Stable. Errors: 42501 nobody is signed in, or the caller is an anonymous sign-in, soft-deleted or banned from the site. Example: SELECT require_signed_in()';
 
 CREATE OR REPLACE FUNCTION require_moderator(space_id uuid, deed text) RETURNS void
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -34,6 +35,7 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp A
 DECLARE
     ban timestamptz;
 BEGIN
+    PERFORM @private@.require_account();
     SELECT max(coalesce(s.expires_at, 'infinity')) INTO ban FROM @schema@.active_sanctions s
     WHERE s.profile_id = auth.uid()
       AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = require_not_banned.space_id));
@@ -44,7 +46,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION require_not_banned(uuid) IS
-    'Refuses (42501) a caller who is banned from the space or the site, and says until when. space_id: NULL checks the whole site only. Stable. For triggers of the module. Example: SELECT require_not_banned(NULL)';
+    'Refuses (42501) a caller who is banned from the space or the site, and says until when. Also refuses a soft-deleted account and an anonymous sign-in. space_id: NULL checks the whole site only. Stable. For triggers of the module. Example: SELECT require_not_banned(NULL)';
 GRANT EXECUTE ON FUNCTION require_not_banned(uuid) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION require_writer(space_id uuid, writer_id uuid) RETURNS void

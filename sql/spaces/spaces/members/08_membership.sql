@@ -25,7 +25,7 @@ CREATE POLICY space_members_select_authenticated ON space_members
     USING (profile_id = (SELECT auth.uid())
            OR community_core.memoized('may_moderate(uuid)', space_id)
            OR (status = 'active' AND community_core.memoized('may_read_space(uuid)', space_id)
-               AND (SELECT auth.uid()) IS NOT NULL));
+               AND (SELECT @private@.caller_id()) IS NOT NULL));
 
 -- space_members has two foreign keys to profiles, profile_id and invited_by. This function makes
 -- PostgREST embed the member.
@@ -218,7 +218,7 @@ Arguments:
 - status: `banned` bans the member. `active` admits a person who has asked to join, or lifts the person's bans from the space.
 Errors:
 - 22023: The status has another value.
-- 42501: The caller does not moderate the space.
+- 42501: The caller does not moderate the space, or is not staff and lifts a ban that staff imposed.
 Example:
 -- As Ada:
 SELECT set_member_status(:'space', :'ben', 'banned');$$;

@@ -40,7 +40,7 @@ BEGIN
     IF NOT FOUND THEN
         RETURN;
     END IF;
-    -- These changes have no actor, so a block against the person does not refuse them. record_staff_action reads the mark.
+    -- These changes have no actor, so a block against the person does not refuse them. is_erasing reads the mark.
     PERFORM set_config('request.jwt.claims', '{"erasure": true}', true);
     PERFORM @schema@.erase_from_records(person, names, contacts);
     -- Texts come with a later part of the module.
@@ -54,6 +54,19 @@ END;
 $$;
 COMMENT ON FUNCTION erase_person(uuid) IS
     'Does the part of an erasure that foreign keys cannot do. Volatile. For triggers of the module.';
+
+-- The redaction of a deleted account's texts must not store a version, and no rule may refuse it.
+-- The trigger depth alone cannot identify it, because the application's triggers edit texts too.
+CREATE OR REPLACE FUNCTION @private@.is_erasing() RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN pg_trigger_depth() > 0 AND current_setting('request.jwt.claims', true) IS NOT DISTINCT FROM '{"erasure": true}';
+END;
+$$;
+COMMENT ON FUNCTION @private@.is_erasing() IS
+    'Internal. Checks whether erase_person is making the current change. Stable.';
+-- A trigger's WHEN condition calls it as the role that writes the row.
+GRANT EXECUTE ON FUNCTION @private@.is_erasing() TO PUBLIC;
 
 CREATE OR REPLACE FUNCTION erase_identity() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

@@ -16,6 +16,8 @@ CREATE TABLE sanctions (
     appealed_at timestamptz,
     ended_by    uuid,
     ended_at    timestamptz,
+    by_staff    boolean,
+    was_member  boolean,
     CONSTRAINT sanctions_pkey PRIMARY KEY (id),
     CONSTRAINT sanctions_space_id_fkey
         FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
@@ -60,6 +62,10 @@ COMMENT ON COLUMN sanctions.status IS
     'One of active, appealed, reversed and expired. An appealed sanction still applies, and becomes active again if the appeal is rejected. expire_sanctions sets expired after expires_at.';
 COMMENT ON COLUMN sanctions.appeal IS 'The person''s appeal. Each sanction can be appealed once.';
 COMMENT ON COLUMN sanctions.expires_at IS 'The time at which it ends by itself; NULL: never.';
+COMMENT ON COLUMN sanctions.by_staff IS
+    'True if the site''s staff or the server imposed it; only they can then end it. An import may set false. If NULL, the audit log decides.';
+COMMENT ON COLUMN sanctions.was_member IS
+    'True if the person belonged to the space when the sanction began, and for the whole site. Only then is the person notified. If NULL, the present membership decides.';
 CREATE INDEX sanctions_profile_id_idx ON sanctions (profile_id, type);
 CREATE INDEX sanctions_space_id_idx ON sanctions (space_id, created_at);
 CREATE INDEX sanctions_created_by_idx ON sanctions (created_by);
@@ -85,3 +91,17 @@ CREATE OR REPLACE TRIGGER sanctions_date_end
     BEFORE INSERT OR UPDATE OF status ON sanctions FOR EACH ROW
     WHEN (NEW.status IN ('reversed', 'expired') AND NEW.ended_at IS NULL)
     EXECUTE FUNCTION @private@.date_sanction_end();
+
+CREATE OR REPLACE FUNCTION @private@.note_sanction_origin() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    NEW.by_staff := coalesce(NEW.by_staff, @schema@.is_staff());
+    NEW.was_member := coalesce(NEW.was_member, NEW.space_id IS NULL OR EXISTS (
+        SELECT FROM @schema@.space_members m WHERE m.space_id = NEW.space_id AND m.profile_id = NEW.profile_id AND m.status <> 'pending'));
+    RETURN NEW;
+END;
+$$;
+COMMENT ON FUNCTION @private@.note_sanction_origin() IS
+    'Trigger: sets by_staff and was_member of a new sanction, unless the server has given them.';
+CREATE OR REPLACE TRIGGER sanctions_note_origin
+    BEFORE INSERT ON sanctions FOR EACH ROW EXECUTE FUNCTION @private@.note_sanction_origin();

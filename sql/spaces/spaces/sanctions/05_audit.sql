@@ -34,6 +34,9 @@ CREATE INDEX audit_logs_entity_id_idx ON audit_logs (entity_id, created_at);
 CREATE POLICY audit_logs_select_moderators ON audit_logs
     FOR SELECT TO authenticated
     USING ((space_id = ANY (ARRAY(SELECT moderated_space_ids())) OR (SELECT is_staff()))
+           -- A webhook's address often contains a token.
+           AND (entity_type NOT IN ('webhook', 'webhook_delivery')
+                OR space_id = ANY (ARRAY(SELECT owned_space_ids())) OR (SELECT is_staff()))
            AND (entity_id = ANY (ARRAY(SELECT @private@.cases_against_caller()))) IS NOT TRUE
            -- cases_against_caller cannot find a deleted report or shadow ban, so the entry's own
            -- values are checked too.

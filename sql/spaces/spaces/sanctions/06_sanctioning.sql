@@ -57,7 +57,8 @@ $$;
 COMMENT ON FUNCTION sanction(uuid, text, text, uuid, timestamptz) IS
 $$Imposes a sanction on a person, and returns it.
 
-Moderators impose sanctions in their space, and staff impose them on the whole site.
+Moderators impose sanctions in their space, and staff impose them on the whole site. A person who does not belong to the space is
+not notified.
 Arguments:
 - profile_id: The person, by the id of the account.
 - type: `space_ban` in a space, `site_ban` without one, or `shadow_ban` in either case.

@@ -25,6 +25,7 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     appealed @schema@.sanctions;
 BEGIN
+    PERFORM @private@.require_account();
     IF NOT EXISTS (SELECT FROM @schema@.sanctions s WHERE s.id = sanction_id AND s.profile_id = auth.uid()) THEN
         RAISE EXCEPTION 'there is no sanction % against you', sanction_id
             USING ERRCODE = 'insufficient_privilege', HINT = 'Look at those that concern you in sanctions.';
@@ -55,12 +56,29 @@ SELECT appeal_sanction(:'sanction', 'It was a quotation');
 SELECT type, status FROM sanctions;$$;
 GRANT EXECUTE ON FUNCTION appeal_sanction(uuid, text) TO authenticated;
 
+-- Without by_staff, the sanction counts as the staff's unless the log shows that a moderator imposed
+-- it. A moderator cannot forge that entry with log_staff_action, because it has the sanction's time.
+CREATE OR REPLACE FUNCTION @private@.require_reviewer(sanction sanctions) RETURNS void
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM @schema@.require_authority(sanction.space_id, sanction.profile_id);
+    IF NOT @schema@.is_staff() AND coalesce(sanction.by_staff, NOT EXISTS (
+           SELECT FROM @schema@.audit_logs l
+           WHERE l.entity_id = sanction.id AND l.created_at = sanction.created_at AND l.actor_role IN ('owner', 'moderator'))) THEN
+        RAISE EXCEPTION 'staff of the site imposed sanction %, and only they can decide on it', sanction.id
+            USING ERRCODE = 'insufficient_privilege', HINT = 'Ask the staff of the site.';
+    END IF;
+END;
+$$;
+COMMENT ON FUNCTION @private@.require_reviewer(sanctions) IS
+    'Internal. Raises 42501 unless the caller may reverse or uphold a sanction. Stable.';
+
 CREATE OR REPLACE FUNCTION reverse_sanction(sanction_id uuid) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     decided CONSTANT @schema@.sanctions := @schema@.lock_sanction(sanction_id);
 BEGIN
-    PERFORM @schema@.require_authority(decided.space_id, decided.profile_id);
+    PERFORM @private@.require_reviewer(decided);
     UPDATE @schema@.sanctions s SET status = 'reversed', ended_by = auth.uid(), ended_at = pg_catalog.now()
     WHERE s.id = sanction_id;
 END;
@@ -71,7 +89,7 @@ Arguments:
 - sanction_id: The sanction.
 Errors:
 - 23514: The sanction has ended.
-- 42501: The sanction does not exist, or the caller would not be allowed to impose it.
+- 42501: The sanction does not exist, the caller would not be allowed to impose it, or staff imposed it and the caller is not staff.
 Example:
 -- As Ada:
 SELECT reverse_sanction(:'sanction');
@@ -83,7 +101,7 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     decided CONSTANT @schema@.sanctions := @schema@.lock_sanction(sanction_id);
 BEGIN
-    PERFORM @schema@.require_authority(decided.space_id, decided.profile_id);
+    PERFORM @private@.require_reviewer(decided);
     IF decided.status <> 'appealed' THEN
         RAISE EXCEPTION 'sanction % is not appealed', sanction_id
             USING ERRCODE = 'check_violation', HINT = 'There is nothing to decide.';
@@ -97,7 +115,7 @@ Arguments:
 - sanction_id: The sanction.
 Errors:
 - 23514: The sanction has ended, or is not appealed.
-- 42501: The sanction does not exist, or the caller would not be allowed to impose it.
+- 42501: The sanction does not exist, the caller would not be allowed to impose it, or staff imposed it and the caller is not staff.
 Example:
 -- As Ben:
 SELECT appeal_sanction(:'sanction', 'It was a quotation');
@@ -119,7 +137,7 @@ $$;
 COMMENT ON FUNCTION expire_sanctions() IS
 $$Marks the sanctions whose time is over as expired, and returns their number.
 
-Their content is published again, memberships get their former role, and the counters follow. Access returns at the expiry, even without
+Their content is published or held again, memberships get their former role, and the counters follow. Access returns at the expiry, even without
 this call. `maintain()` calls it.
 Errors: None.
 Example:

@@ -1,5 +1,5 @@
 -- modules: spaces
--- A ticket is paid. The server corrects the payment's status after a failed refund, a partial one or a won chargeback.
+-- A ticket is paid. The server corrects the payment's status after a failed refund or a won chargeback.
 \ir ../../../../support/consequences/table.sql
 SET search_path = spaces, public;
 INSERT INTO spaces (id, slug, name, created_by) VALUES (test.id(10), 'club', 'Club', test.id(1));
@@ -13,6 +13,8 @@ BEGIN
 END $$;
 \set cancel 'SELECT cancel_event(test.id(21)); '
 \set report 'SELECT report_refund(''pi_1'', ''re_1''); '
+-- Before 0.14.0, a report left the ticket booked.
+\set stored 'UPDATE reported_payments SET status = ''refunded'', refund_id = ''re_1''; '
 \set fails 'UPDATE reported_payments SET status = ''refund_due'', refund_id = ''re_1''; '
 
 INSERT INTO test.things VALUES
@@ -24,7 +26,8 @@ INSERT INTO test.causes VALUES
     (:'cancel' || :'fails' || :'report', 'refund_due 0 | -'),
     (:'cancel' || :'report' || :'fails' || $$SELECT report_refund('pi_1', 're_2')$$, 'refunded 0 | -'),
     (:'cancel' || $$SELECT report_refund('pi_1', NULL)$$, 'refunded 0 | -'),
-    (:'report', 'refunded 0 | warn'),
-    (:'report' || 'CALL test.keep_ticket(); ' || :'report', 'booked 0 | -'),
-    (:'report' || 'CALL test.keep_ticket(); ' || :'cancel', 'refund_due 0 | -');
+    (:'report', 'refunded 0 | -'),
+    (:'stored' || :'report', 'refunded 0 | warn'),
+    (:'stored' || 'CALL test.keep_ticket(); ' || :'report', 'booked 0 | -'),
+    (:'stored' || 'CALL test.keep_ticket(); ' || :'cancel', 'refund_due 0 | -');
 CALL test.check_causes();

@@ -18,7 +18,7 @@ END $$;
 \set release 'SELECT release_bounty(test.id(50), test.id(2)); '
 \set claim 'SELECT claim_payout_jobs(9); '
 \set fee 'SELECT enqueue_payout(''bounty:fee'', test.id(2), 7, ''EUR''); '
-\set ticket 'SELECT report_ticket_payment(test.id(60), ''pi_2''); SELECT report_refund(''pi_2'', ''dp_2''); '
+\set ticket 'SELECT report_ticket_payment(test.id(60), ''pi_2''); UPDATE reported_payments SET status = ''refunded'' WHERE payment_id = ''pi_2''; '
 
 INSERT INTO test.things VALUES
     ('bounty', $$SELECT status FROM bounties WHERE id = test.id(50)$$),
@@ -37,7 +37,8 @@ INSERT INTO test.causes VALUES
     (:'release' || :'claim' || :'back' || :'fee', 'released | - | spaces.payout_jobs'),
     (:'release' || :'claim' || :'back' || :'fee' || $$SELECT finish_payout_job(id, 1, failure => 'no', definite => true) FROM payout_jobs$$, 'released | 7 | -'),
     (:'release' || :'claim' || $$SELECT finish_payout_job(id, 1, 'po_1') FROM payout_jobs; $$ || :'back', 'released | - | spaces.payout_jobs'),
-    ($$SELECT pay_ticket(test.id(60), 'pi_2'); SELECT report_refund('pi_2', 'dp_2')$$, 'funded | - | spaces.event_tickets'),
+    ($$SELECT pay_ticket(test.id(60), 'pi_2'); SELECT report_refund('pi_2', 'dp_2')$$, 'funded | - | -'),
+    -- An earlier release left such a ticket booked.
     (:'ticket', 'funded | - | spaces.event_tickets'),
     (:'ticket' || :'release' || :'claim' || :'back' || 'CALL test.follow_hints()', 'released | - | -'),
     (:'back' || $$SELECT pay_ticket(test.id(60), 'pi_1')$$, '23514'),

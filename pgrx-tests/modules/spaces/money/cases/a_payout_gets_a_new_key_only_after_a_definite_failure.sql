@@ -20,9 +20,8 @@ SELECT test.equal(count(*), 0, 'it is with the provider') FROM claim_payout_jobs
 SELECT test.holds(finish_payout_job(:'id', 4, 'po_1'));
 
 -- The bank sends it back.
-SELECT test.holds(finish_payout_job(:'id', 4, failure => 'account_closed'));
-SELECT test.equal((status, provider_key), ('dead'::text, :'second'::text)) FROM payout_jobs;
-SELECT test.holds(NOT retry_payout_job(:'id'), 'the old key would replay the success');
+SELECT test.fails(format($$SELECT finish_payout_job(%L, 4, failure => 'account_closed')$$, :'id'), '23514', 'definite');
+SELECT test.equal((status, provider_key), ('paid'::text, :'second'::text)) FROM payout_jobs;
 SELECT test.holds(finish_payout_job(:'id', 4, failure => 'account_closed', definite => true));
 SELECT test.holds(NOT finish_payout_job(:'id', 4, 'po_1'), 'a late report of the success');
 SELECT test.holds(retry_payout_job(:'id'));

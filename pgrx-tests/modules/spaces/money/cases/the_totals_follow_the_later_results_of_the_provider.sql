@@ -15,7 +15,7 @@ SELECT test.fails('UPDATE donations SET fee_amount = 2, revision = revision + 1'
 SELECT id AS refund FROM refund_donation(:'id', 'first', 30) \gset
 SELECT complete_donation(:'refund', 're_1', receipt_url => 'https://example.org/receipt');
 SELECT test.equal(:received, 8.5, 'amount received after the refund');
-SELECT fail_donation(:'refund', 'the card is closed');
+SELECT fail_donation(:'refund', 'the card is closed', definite => true);
 SELECT test.equal(:received, 38.5, 'the refund came back');
 SELECT test.fails(format('SELECT complete_donation(%L, ''re_1'')', :'refund'), '23514', 'has failed');
 SELECT test.equal(amount, 40, 'amount of the second refund') FROM refund_donation(:'id', 'second');
