@@ -24,7 +24,7 @@ CREATE PROCEDURE change_scores(how_many integer) LANGUAGE sql AS $$
 $$;
 
 SELECT $$CALL measure('document', 'plain', 'REFRESH MATERIALIZED VIEW CONCURRENTLY benchmark_stage_aggregates')$$,
-       CASE WHEN round > 1 THEN $$SELECT community_core.drop_benchmark('irs_by_stage')$$ END,
+       CASE WHEN round > 1 THEN $$SELECT community_core.drop_benchmark('irs_by_stage'), community_core.forget_rules('investor_readiness_scores')$$ END,
        'SELECT make()',
        $$CALL measure('build', 'ours', 'SELECT community_core.refresh_benchmark(''irs_by_stage'')')$$
 FROM generate_series(1, :rounds) AS round \gexec

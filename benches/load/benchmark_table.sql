@@ -23,6 +23,6 @@ SELECT $$CALL measure('table', 'plain', 'REFRESH MATERIALIZED VIEW CONCURRENTLY 
        $$CALL measure('table_refresh', 'ours', 'SELECT community_core.refresh_benchmark(''by_team'')')$$,
        'CALL change_table()',
        $$CALL measure('table_full', 'ours', 'SELECT community_core.refresh_benchmark(''by_team'', full => true)')$$,
-       $$SELECT community_core.drop_benchmark('by_team')$$
+       $$SELECT community_core.drop_benchmark('by_team'), community_core.forget_rules('scores')$$
 FROM generate_series(1, :rounds) \gexec
 DROP TABLE scores CASCADE;

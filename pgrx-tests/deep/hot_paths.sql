@@ -54,7 +54,7 @@ SELECT test.equal(count(*), 4) FROM contacts;
 INSERT INTO consents SELECT id, 'benchmarks', true FROM users;
 SELECT refresh_benchmark('scores');
 SELECT test.equal(count(*), 3) FROM scores;
-SELECT benchmark_table('table_scores', 'users', subject => 'id', value => 'score + 1', consent => 'email IS NOT NULL', dimensions => '{team}');
+SELECT benchmark_table('table_scores', 'users', subject => 'id', value => 'id % 100 + 1', consent => 'email IS NOT NULL', dimensions => '{team}');
 SELECT test.equal(count(*), 3) FROM table_scores;
 SELECT test.equal(count(*), 3) FROM benchmark_once('SELECT id AS subject, score AS value, true AS consent, team FROM users', '{team}');
 DELETE FROM consents WHERE user_id = 5;

@@ -52,6 +52,13 @@ $$;
 CREATE FUNCTION test.be(number integer) RETURNS void
 LANGUAGE sql AS $$ SELECT test.be('authenticated', test.id(number)) $$;
 
+-- Makes a benchmark show its rows however inaccurate they may be, so that a test sees what its blocks contain.
+CREATE FUNCTION test.show_rough_rows(benchmark regclass) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM community_core.set_option(benchmark, 'min_coverage', '0'), community_core.set_option(benchmark, 'max_error', '1000000');
+END
+$$;
+
 -- Makes a DELETE from a table of people erase at its commit, in each log that exists now.
 CREATE FUNCTION test.erase_at_commit() RETURNS void LANGUAGE plpgsql SECURITY DEFINER AS $$
 BEGIN

@@ -57,6 +57,9 @@ $$Dismisses the `rule_lost` warning for a table that no longer needs the feature
 Use it when a new table reuses the name of an unrelated one, for example. It removes no triggers. Features that the table
 still has, and features that moved with a renamed table, continue to be monitored.
 
+It also ends the 30 days in which a new benchmark of the table's columns stays empty after `drop_benchmark`. Do that only if
+nobody has read the dropped benchmark.
+
 Arguments:
 - target: A table owned by the caller.
 

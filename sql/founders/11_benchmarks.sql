@@ -1,6 +1,7 @@
 -- Benchmarks of investor readiness by stage and by industry. The benchmark engine keeps the
 -- figures, because a materialized view would include withdrawn people until its next refresh. Two
--- views take the place of an adopted database's materialized views.
+-- views take the place of an adopted database's materialized views. A new installation also runs
+-- defaults/benchmark_brackets.sql.
 
 SELECT community_core.create_benchmark(
     'irs_by_group',
@@ -18,14 +19,14 @@ SELECT stage, contributors AS founder_count, average::numeric(5,2) AS avg_irs_sc
 FROM irs_by_group
 WHERE stage IS NOT NULL AND industry IS NULL;
 COMMENT ON VIEW benchmark_stage_aggregates IS
-    'Investor readiness by stage, of at least five consenting founders with a score. founder_count counts only the published founders, and is rounded down to a multiple of five. With ten published founders or fewer, median_irs_score is NULL.';
+    'Investor readiness by stage, of at least five consenting founders with a score. founder_count counts only the published founders, and is rounded down to a multiple of five. With blocks instead of brackets, a group whose average may be far off has no row, and median_irs_score needs eleven published founders.';
 CREATE OR REPLACE VIEW benchmark_industry_aggregates WITH (security_barrier, security_invoker) AS
 SELECT industry, contributors AS founder_count, average::numeric(5,2) AS avg_irs_score,
        median AS median_irs_score
 FROM irs_by_group
 WHERE industry IS NOT NULL AND stage IS NULL;
 COMMENT ON VIEW benchmark_industry_aggregates IS
-    'Investor readiness by industry, of at least five consenting founders with a score. founder_count counts only the published founders, and is rounded down to a multiple of five. With ten published founders or fewer, median_irs_score is NULL.';
+    'Investor readiness by industry, of at least five consenting founders with a score. founder_count counts only the published founders, and is rounded down to a multiple of five. With blocks instead of brackets, a group whose average may be far off has no row, and median_irs_score needs eleven published founders.';
 GRANT SELECT ON irs_by_group, benchmark_stage_aggregates, benchmark_industry_aggregates
     TO authenticated, service_role;
 
@@ -38,7 +39,7 @@ $$;
 COMMENT ON FUNCTION refresh_benchmark_aggregates() IS
 $$Brings the benchmark's views up to date with new scores and consents.
 
-A withdrawn consent takes effect without a refresh.
+A withdrawn consent takes effect without a refresh. With brackets, so does every other change.
 Errors: None.
 Example:
 -- As the service:

@@ -144,9 +144,9 @@ impl RuleKey {
         state::as_owner_of(TABLE, read) == Some(true)
     }
 
-    /// Inserts the rule of a feature that has no trigger, unless it is stored already.
-    pub fn store_without_trigger(&self) {
-        self.write(UPSERT, &["", "{}"]);
+    /// Inserts or updates the rule of a feature that has no trigger. `argument` is a JSON object.
+    pub fn store_without_trigger(&self, argument: &str) {
+        self.write(UPSERT, &["", argument]);
     }
 
     /// Deletes the rule after its feature was removed. Does nothing during a module's script.

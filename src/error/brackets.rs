@@ -7,12 +7,12 @@ errors! {
     too_narrow(name: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "the values of benchmark {name} are integers, so each bracket of its option brackets must contain three integers",
         "Set the option to edges that are further apart. Brackets cannot protect star ratings or yes-or-no answers.";
-    inaccurate(name: &str) ERRCODE_WARNING,
-        "the brackets of benchmark {name} give inaccurate averages, because a bracket is too wide or the edges do not fit the values",
-        "Before anybody reads the benchmark, set edges that cover the values: at least four equal brackets, or each edge at most 1.5 times the previous one.";
-    cut_off(name: &str) ERRCODE_WARNING,
-        "benchmark {name} publishes inaccurate averages, because more than a tenth of a group's sum lies beyond the edges of its brackets",
-        "Set the option brackets to the same edges, with further ones that reach far beyond the values. They reveal an outlier's bracket, so add them to the consent text.";
+    narrow_range(name: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "the range of benchmark {name} spans less than 30, so brackets of a tenth of it could reveal exact values",
+        "Keep the blocks, because brackets cannot protect star ratings or yes-or-no answers. For fractional values, set the option to edges of your own.";
+    splits_brackets(name: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "the new edges split a bracket that benchmark {name} has published, so a reader of both versions could learn narrower brackets",
+        "Run SELECT community_core.drop_benchmark({name}), and create it again with the new edges. It then stays empty for 30 days." quoting name;
     shifted(name: &str) ERRCODE_WARNING,
         "the new definition of benchmark {name} puts people into other brackets, so a reader of both versions can learn narrower brackets",
         "If anybody has read the benchmark, keep the former definition until people have consented to the new one.";
@@ -23,7 +23,7 @@ errors! {
         "benchmark {name} no longer publishes brackets, and publishes nothing for a 30-day cooldown",
         "To publish brackets again, set the option to the same edges.";
     kept(name: &str, edges: &str) ERRCODE_SUCCESSFUL_COMPLETION,
-        "benchmark {name} keeps its option brackets, so it publishes the brackets {edges} and forms no blocks",
+        "benchmark {name} keeps its option brackets with the value {edges}, and forms no blocks",
         "To publish blocks after a 30-day cooldown, run SELECT community_core.set_option({name}, 'brackets', NULL)." quoting name;
     // Readers receive this warning, so it must not quote the error of the source.
     failing_source(name: &str, source: &str) ERRCODE_WARNING,

@@ -180,7 +180,6 @@ impl Task {
     /// Records the error that has ended the task. Must run as the owner of `community_state`.
     pub fn record_error(&self, error: &str) {
         progress::finish(&self.statement, Some(error));
-        engines::benchmark::calls::daily::hide_if_overdue(&self.statement, error);
         if matches!(self.work, Work::CatchUp) {
             crate::state::module_run::fail_catch_up(error);
         }

@@ -20,3 +20,5 @@ SELECT community_core.create_benchmark('irs_by_stage',
     dimensions => '{stage}', consent_category => 'benchmarks', consent => 'consent_preferences',
     watch => '{"profiles": "id", "scores": "user_id"}',
     minimum => 0, maximum => 100);
+-- These tests examine the blocks, so no row is hidden for its accuracy.
+SELECT community_core.set_option('irs_by_stage', 'min_coverage', '0'), community_core.set_option('irs_by_stage', 'max_error', '1000000');

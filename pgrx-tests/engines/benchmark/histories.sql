@@ -1,5 +1,7 @@
 -- Random events in a community of about twelve people, most of them with one label. k is 3.
 CALL define('{stage,industry}', k => 3);
+-- The attacker also gets the rows that their margin of error would hide.
+SELECT community_core.set_option('figures', 'min_coverage', '0'), community_core.set_option('figures', 'max_error', '1000000');
 CREATE SEQUENCE ids;
 CREATE FUNCTION somebody() RETURNS integer LANGUAGE sql AS $$
     SELECT id FROM scores ORDER BY id OFFSET floor(random() * (SELECT count(*) FROM scores)) LIMIT 1

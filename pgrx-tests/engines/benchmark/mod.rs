@@ -28,14 +28,22 @@ pub fn community(scores: &[i32]) {
 /// The same community with a benchmark `irs` by stage and industry, which publishes exact numbers of people.
 pub fn community_in_two_dimensions(k: i32) {
     run(COMMUNITY);
-    run("SELECT community_core.drop_benchmark('irs_by_stage')");
+    discard_benchmark();
     run(&format!(
         "SELECT community_core.create_benchmark('irs',
             'SELECT p.id AS subject, s.overall_score AS value, s.created_at AS observed_at, p.stage, p.industry
              FROM profiles p JOIN scores s ON s.user_id = p.id',
             dimensions => '{{stage,industry}}', consent => 'consent_preferences', k => {k}, band => 1,
-            watch => '{{\"profiles\": \"id\", \"scores\": \"user_id\"}}', minimum => 0, maximum => 100)"
+            watch => '{{\"profiles\": \"id\", \"scores\": \"user_id\"}}', minimum => 0, maximum => 100);
+         SELECT community_core.set_option('irs', 'min_coverage', '0'), community_core.set_option('irs', 'max_error', '1000000')"
     ));
+}
+
+/// Drops the community's benchmark, so that another one can publish its scores at once.
+pub fn discard_benchmark() {
+    run(
+        "SELECT community_core.drop_benchmark('irs_by_stage'), community_core.forget_rules('scores')",
+    );
 }
 
 /// Lets days pass: what the benchmark remembers becomes so much older.

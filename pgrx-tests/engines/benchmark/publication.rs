@@ -2,7 +2,9 @@
 
 #[pgrx::pg_schema]
 mod tests {
-    use super::super::{COMMUNITY, community, published, refresh, run, text, text_as_person};
+    use super::super::{
+        COMMUNITY, community, discard_benchmark, published, refresh, run, text, text_as_person,
+    };
     use pgrx::prelude::*;
 
     #[pg_test]
@@ -46,6 +48,7 @@ mod tests {
     #[pg_test]
     fn medians_tell_43050_from_38150_in_a_range_of_200000() {
         run(COMMUNITY);
+        discard_benchmark();
         run("SELECT community_core.create_benchmark('pay',
                  'SELECT id AS subject, overall_score AS value, created_at AS observed_at, stage FROM profiles JOIN scores ON user_id = id',
                  '{stage}', minimum => 0, maximum => 200000);
@@ -83,7 +86,9 @@ mod tests {
             assert_eq!(text("SELECT count(*) FROM parted"), "2");
             run(change);
             assert_eq!(text("SELECT count(*) FROM parted"), "0", "{change}");
-            run("SELECT community_core.drop_benchmark('parted'); TRUNCATE history");
+            run(
+                "SELECT community_core.drop_benchmark('parted'), community_core.forget_rules('history'); TRUNCATE history",
+            );
         }
     }
 
@@ -145,7 +150,7 @@ mod tests {
             ));
             let shown = text("SELECT (contributors, average, median) FROM revenues");
             run(
-                "SELECT community_core.drop_benchmark('revenues'); DROP TABLE revenue, earners CASCADE",
+                "SELECT community_core.drop_benchmark('revenues'), community_core.forget_rules('revenue'); DROP TABLE revenue, earners CASCADE",
             );
             shown
         };
@@ -282,6 +287,7 @@ mod tests {
     #[pg_test]
     fn without_watch_every_refresh_reads_everything() {
         community(&[50, 60, 70, 80]);
+        discard_benchmark();
         run("SELECT community_core.create_benchmark('unwatched',
                 'SELECT user_id AS subject, overall_score AS value, created_at AS observed_at FROM scores',
                 consent => 'consent_preferences', minimum => 0, maximum => 100);

@@ -4,12 +4,13 @@ BEGIN;
 \ir by_stage.sql
 COMMIT;
 SET search_path = figures;
-SELECT community_core.drop_benchmark('irs_by_stage');
+SELECT community_core.drop_benchmark('irs_by_stage'), community_core.forget_rules('scores');
 SELECT community_core.create_benchmark('irs',
     'SELECT p.id AS subject, s.overall_score AS value, s.created_at AS observed_at, p.stage, p.industry
      FROM profiles p JOIN scores s ON s.user_id = p.id',
     dimensions => '{stage,industry}', consent => 'consent_preferences', k => 5, band => 1,
     watch => '{"profiles": "id", "scores": "user_id"}', minimum => 0, maximum => 100);
+SELECT test.show_rough_rows('irs');
 CREATE SEQUENCE numbers;
 CREATE FUNCTION arrive() RETURNS void LANGUAGE sql AS $$
     SELECT join_in(nextval('numbers')::int, 'stage ' || floor(random() * 4), 'industry ' || floor(random() * 5),

@@ -49,7 +49,8 @@ INSERT INTO test.engine VALUES
    SELECT test.equal(sum(part), 12) FROM app.other WHERE person BETWEEN 11 AND 22$$),
 ('benchmark', true, '(user_id int PRIMARY KEY, category text, enabled boolean);
                      INSERT INTO app.other SELECT generate_series(11, 22), ''benchmarks'', true',
- $$SELECT community_core.create_benchmark('app.pay', 'SELECT who AS subject, amount AS value, made AS observed_at, state FROM app.item',
+ $$SELECT community_core.forget_rules('app.item');
+   SELECT community_core.create_benchmark('app.pay', 'SELECT who AS subject, amount AS value, made AS observed_at, state FROM app.item',
        '{state}', consent => 'app.other', watch => '{"app.item": "who"}', minimum => 0, maximum => 100);
    SELECT community_core.refresh_benchmark('app.pay')$$,
  $$SELECT community_core.refresh_benchmark('app.pay'); SELECT test.equal(count(*), 1) FROM app.pay WHERE state = 'live';

@@ -343,6 +343,14 @@ fn a_row_of_the_consent_log_changed_behind_its_back_is_named() {
     assert!(named.contains(&changed) && !named.contains(','), "{named}");
 }
 
+/// Installs the module with blocks, which sites from before 0.14.0 have, instead of brackets.
+fn founders_with_blocks() -> Database<'static> {
+    let database = founders();
+    let reset = "SELECT community_core.set_option('founders.irs_by_group', 'brackets', NULL)";
+    database.connect().batch_execute(reset).expect(reset);
+    database
+}
+
 /// A founder with a stage, an industry and perhaps a score, who consents to benchmarks.
 fn founder(client: &mut Client, score: Option<i32>) -> String {
     let id = person(client);
@@ -384,7 +392,7 @@ fn refresh(client: &mut Client) {
 
 #[test]
 fn a_benchmark_appears_with_the_fifth_consenting_score_and_not_with_people_without_one() {
-    let database = founders();
+    let database = founders_with_blocks();
     let mut client = database.connect();
     founder(&mut client, Some(83));
     for _ in 0..4 {
@@ -404,7 +412,7 @@ fn a_benchmark_appears_with_the_fifth_consenting_score_and_not_with_people_witho
 
 #[test]
 fn five_scores_of_one_founder_are_not_five_founders() {
-    let database = founders();
+    let database = founders_with_blocks();
     let mut client = database.connect();
     let one = founder(&mut client, Some(50));
     for score in [60, 70, 80, 90, 95] {
@@ -421,7 +429,7 @@ fn five_scores_of_one_founder_are_not_five_founders() {
 
 #[test]
 fn withdrawn_consent_leaves_both_benchmarks_in_the_same_transaction_however_it_is_withdrawn() {
-    let database = founders();
+    let database = founders_with_blocks();
     let mut client = database.connect();
     let mut people = Vec::new();
     for score in [50, 60, 70, 80, 90] {
@@ -455,7 +463,7 @@ fn withdrawn_consent_leaves_both_benchmarks_in_the_same_transaction_however_it_i
 
 #[test]
 fn benchmarks_are_read_by_whoever_is_signed_in_and_refreshed_by_the_service() {
-    let database = founders();
+    let database = founders_with_blocks();
     let mut client = database.connect();
     let me = founder(&mut client, Some(50));
     for score in [60, 70, 80, 90] {

@@ -108,10 +108,13 @@ SET session_replication_role = replica;
 INSERT INTO picks VALUES (1, 2, true), (2, 1, true);
 DELETE FROM users WHERE id = 3;
 RESET session_replication_role;
-UPDATE salaries SET value = value + 60 WHERE subject <= 3;
 CREATE TABLE answers AS SELECT *, true AS enabled FROM (SELECT user_id, category FROM consent_preferences) AS asked;
 INSERT INTO answers VALUES (1, 'benchmarks', false);
-SELECT create_benchmark('by_team', 'SELECT * FROM salaries, generate_series(1, 2) AS team', '{team}', consent => 'answers');
+CREATE VIEW chosen AS SELECT subject, 1 AS value, observed_at FROM salaries;
+SELECT create_benchmark('by_team', 'SELECT * FROM chosen, generate_series(1, 2) AS team', '{team}', consent => 'answers');
+CREATE OR REPLACE VIEW chosen AS TABLE salaries;
+CREATE TABLE births AS SELECT subject, 1970 + subject AS value, observed_at FROM salaries;
+SELECT create_benchmark('born', 'TABLE births');
 CREATE TABLE wages AS TABLE salaries;
 SELECT create_benchmark('wage', 'TABLE wages');
 DROP TABLE wages CASCADE;
@@ -131,7 +134,7 @@ SELECT substring(hint FROM '/\* .*?: (.*?) \*/') FROM test.found WHERE check_nam
 SELECT test.equal((TABLE test.remaining),
     'benchmark_accuracy benchmark_consent benchmark_groups benchmark_overlap column_without_rule personal_data retention_cascade verification',
     'the first choice repairs each fault that does not need a change of the application');
-SELECT drop_benchmark('by_team');
+SELECT drop_benchmark('by_team'), drop_benchmark('born');
 SELECT note_lost_commits('A failover.');
 
 -- Faults of modules.

@@ -32,7 +32,7 @@ first: SELECT community_core.benchmark_table('side.plain_pay', 'plain', 'id', 'w
 first: SELECT community_core.benchmark_table('side.' || shape || '_pay', (shape || '_view')::regclass, 'id', 'wage', 'agreed', '{town}') FROM unnest('{ranked, latest, picked, billed}'::text[]) shape
 all: UPDATE ranked SET wage = wage + 10 WHERE id % 10 = <i>
 all: UPDATE latest SET wage = wage + 10 WHERE id % 10 = <i>
-all: SELECT community_core.drop_benchmark('side.billed_pay'); SELECT community_core.benchmark_table('side.billed_pay', 'billed_view', 'id', 'wage', 'agreed', '{town}')
+all: SELECT community_core.drop_benchmark('side.billed_pay'), community_core.forget_rules('billed_rows'); SELECT community_core.benchmark_table('side.billed_pay', 'billed_view', 'id', 'wage', 'agreed', '{town}')
 all: UPDATE picked SET wage = wage + 10 WHERE id % 10 = <i>
 all: SELECT community_core.refresh_benchmark('side.billed_pay', "full" => true)
 -- For a tenth of the people, the planner changes from lookups to one scan between the two sizes. Both are linear.
@@ -51,6 +51,6 @@ all: UPDATE ranked SET wage = wage + 500 WHERE id % 10 = <i>; SELECT community_c
 all: SELECT community_core.refresh_benchmark('side.latest_pay', "full" => true)
 all: SELECT community_core.benchmark_coverage('side.plain_pay'), community_core.benchmark_accuracy('side.picked_pay')
 all: SELECT community_core.benchmark_once('SELECT id AS subject, wage AS value, shares AS consent, town FROM plain', '{town}')
-all: SELECT community_core.create_bracket_view('side.rates', 'plain', 'id', 'wage', 'shares', '{3000,3500,4000,4500,5000}'); SELECT * FROM side.rates
+all: SELECT community_core.create_bracket_view('side.rates', 'plain_rows', 'id', 'amount', 'agreed', '{3000,3500,4000,4500,5000}'); SELECT * FROM side.rates
 all: CALL community_core.maintain()
 all: SELECT community_core.status()

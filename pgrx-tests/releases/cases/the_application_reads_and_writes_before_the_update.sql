@@ -8,6 +8,10 @@ INSERT INTO shop.choices VALUES (1, 4, 7, true);
 SELECT test.equal(count(*), 2) FROM shop.contacts;
 UPDATE shop.scores SET score = score + 1;
 UPDATE shop.consent_preferences SET enabled = false WHERE user_id = md5('1')::uuid;
+-- A benchmark of this release stores the withdrawal, but cannot be read until a refresh has migrated its tables.
+SELECT test.equal(count(*), 1, 'withdrawals') FROM shop.by_team_withdrawn;
+SELECT test.fails('TABLE shop.by_team', '55000', 'refresh_benchmark');
+SELECT community_core.refresh_benchmark('shop.by_team'), founders.refresh_benchmark_aggregates();
 SELECT test.holds(count(*) > 0) FROM shop.by_team;
 INSERT INTO auth.users (id, email) VALUES (test.id(99), 'new@example.org');
 DELETE FROM auth.users WHERE id = test.id(10);

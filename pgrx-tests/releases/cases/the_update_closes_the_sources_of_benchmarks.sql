@@ -25,7 +25,16 @@ SELECT 'CREATE OR REPLACE VIEW closed.pay_source AS ' || regexp_replace(pg_get_v
 RESET ROLE;
 REVOKE CREATE ON SCHEMA closed FROM salaries_owner;
 
+-- The owner of a fourth has no grant on the extension.
+SELECT 'CREATE ROLE payroll_owner' WHERE to_regrole('payroll_owner') IS NULL \gexec
+GRANT CREATE ON SCHEMA public TO payroll_owner;
+CREATE TABLE payroll (LIKE staff INCLUDING INDEXES);
+SELECT community_core.benchmark_table('public.handed_over', 'payroll', 'id', 'pay', 'shares');
+ALTER TABLE payroll OWNER TO payroll_owner;
+ALTER VIEW handed_over_source RESET (security_invoker);
+
 ALTER EXTENSION community_core UPDATE;
+SELECT test.equal(reloptions, '{security_invoker=true}') FROM pg_class WHERE oid = 'handed_over_source'::regclass;
 SELECT test.equal(reloptions, '{security_invoker=true}') FROM pg_class WHERE oid = 'closed.pay_source'::regclass;
 SELECT test.equal(array_agg(reloptions[1]), '{security_invoker=true,security_invoker=true}') FROM pg_class WHERE relname IN ('of_view_source', 'irs_by_group_source');
 SELECT test.equal(pg_get_viewdef('of_view_source'), :'current'), test.equal(k, 10, 'k') FROM founders.irs_by_group_benchmark;

@@ -42,12 +42,14 @@ INSERT INTO consents SELECT id, 'benchmarks', true FROM people;
 INSERT INTO choices VALUES ('MARKER', 42424201, 42424202, true), ('MARKER', 42424202, 42424201, true), ('MARKER', 42424203, 1, true);
 INSERT INTO friendships VALUES (42424202, 42424201, 'MARKER');
 
+ALTER TABLE notes ADD tip integer, ADD price integer;
+UPDATE notes SET tip = amount, price = amount;
 SELECT community_core.benchmark_table('of_table', 'people', 'id', 'pay', 'shares', '{town}');
 SELECT community_core.benchmark_table('of_view', 'earnings', 'id', 'amount', 'shares', '{town}');
-SELECT community_core.create_benchmark('of_query', 'SELECT person_id AS subject, amount AS value, made_at AS observed_at FROM notes',
+SELECT community_core.create_benchmark('of_query', 'SELECT person_id AS subject, tip AS value, made_at AS observed_at FROM notes',
     consent => 'consents', watch => '{"notes": "person_id"}');
 SELECT community_core.create_benchmark('of_series',
-    $$SELECT person_id AS subject, amount AS value, made_at AS observed_at, 'amount'::text AS series FROM notes$$,
+    $$SELECT person_id AS subject, price AS value, made_at AS observed_at, 'amount'::text AS series FROM notes$$,
     consent => 'consents', watch => '{"notes": "person_id"}');
 BEGIN;
 SELECT community_core.benchmark_table('of_brackets', 'people', 'id', 'fee', 'shares');

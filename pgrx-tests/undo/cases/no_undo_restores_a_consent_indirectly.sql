@@ -2,7 +2,7 @@
 -- Consents are derived by a rollup, by a trigger and by a generated column. People withdraw, and that is undone.
 \ir ../reverting.sql
 \ir ../../support/race.sql
-CREATE TABLE users (id int PRIMARY KEY, salary int, name text, rolled boolean, copied boolean DEFAULT true,
+CREATE TABLE users (id int PRIMARY KEY, salary int, rent int DEFAULT 1100, age int DEFAULT 20 + 40 * random(), name text, rolled boolean, copied boolean DEFAULT true,
     shares boolean DEFAULT true, suspended boolean DEFAULT false, shown boolean GENERATED ALWAYS AS (shares AND NOT suspended) STORED);
 CREATE TABLE answers (id serial PRIMARY KEY, user_id int REFERENCES users, granted boolean);
 CREATE TABLE refusals (user_id int PRIMARY KEY);
@@ -18,7 +18,7 @@ CREATE TRIGGER copy_refusal AFTER INSERT OR DELETE ON refusals FOR EACH ROW EXEC
 SELECT create_rollup('users', 'rolled', 'last(granted ORDER BY id)', 'answers', at_commit => true);
 SELECT audit_tables(exclude => '{users.copied}');
 SELECT benchmark_table('by_rollup', 'users', 'id', 'salary', 'rolled');
-SELECT create_bracket_view('by_trigger', 'users', 'id', 'salary', 'copied', '{1000, 1200, 1400, 1600, 1800}');
+SELECT create_bracket_view('by_trigger', 'users', 'id', 'rent', 'copied', '{1000, 1200, 1400, 1600, 1800}');
 
 CALL mistake('3', 'INSERT INTO answers (user_id, granted) VALUES (3, false)');
 SELECT test.fails(statement, '55000', 'consent to benchmark') FROM unnest(ARRAY[undo(), revert('answers', '{1 consent}')]) statement;
@@ -35,7 +35,7 @@ SELECT test.equal(error, NULL) FROM test.other;
 SELECT test.equal(count(*), 1, 'restored refusals') FROM refusals;
 
 -- User 1 withdraws later while suspended, which does not change the generated column. User 2 is only suspended.
-SELECT benchmark_table('by_column', 'users', 'id', 'salary', 'shown');
+SELECT benchmark_table('by_column', 'users', 'id', 'age', 'shown');
 CALL mistake('job', $$UPDATE users SET shares = false, name = 'x' WHERE id <= 3$$);
 CALL later('job', 'UPDATE users SET suspended = true WHERE id <= 2');
 CALL later('1', 'UPDATE users SET shares = true WHERE id = 1');

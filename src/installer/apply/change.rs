@@ -215,7 +215,7 @@ impl ModuleChange {
         if let Some(record) = &self.record {
             record_objects(schema, ObjectOrigin::Module, record);
         }
-        defaults::apply(module, schema, &self.found);
+        defaults::apply(module, schema, &self.found, is_new);
         record_objects(schema, ObjectOrigin::Kept, &still_kept(goal));
     }
 

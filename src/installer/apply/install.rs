@@ -203,7 +203,7 @@ pub fn install_parts(
         record_objects(schema, ObjectOrigin::Module, &describe(schema));
         record_objects(schema, ObjectOrigin::Before, &was_there);
         superseded::announce(module.name, &was_there, &was_there);
-        defaults::apply(module, schema, &found);
+        defaults::apply(module, schema, &found, true);
         return;
     }
 

@@ -15,6 +15,7 @@
 
 use super::catch_up;
 use crate::engines::benchmark::changes::missed_withdrawals;
+use crate::engines::benchmark::setup::views;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, describe};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::statements::callable;
@@ -78,6 +79,7 @@ fn run_steps_of_engines() {
             as_owner(owner, || run_step(&step));
         }
     }
+    as_owner(catalog::current_user(), views::secure_all_sources);
 }
 
 /// Returns the version of the extension if it is older than this library.

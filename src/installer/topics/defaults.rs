@@ -4,7 +4,10 @@
 //! A default is a file of `sql/<module>/defaults/` that creates one trigger, named in a line
 //! `-- Trigger: <name> ON <table>`. The owner may change or drop it, and no repair or upgrade
 //! undoes that. `remove_module` stores the trigger and drops it, and `install_module` restores it.
+//! With the line `-- Only in a new installation.`, not even a repair that creates the table again
+//! applies the default.
 
+use crate::engines::benchmark::brackets;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, Touched};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::definition::Module;
@@ -14,15 +17,17 @@ use crate::pg::catalog::{self, quote_ident};
 use crate::sql_files;
 
 /// Applies the defaults of new tables, and restores those that `remove_module` has stored. `before`
-/// describes the schema before this installation.
-pub fn apply(module: &Module, schema: &str, before: &SchemaDescription) {
+/// describes the schema before this installation, and `is_new` is false if it had the module then.
+pub fn apply(module: &Module, schema: &str, before: &SchemaDescription, is_new: bool) {
     let kept = objects(schema, ObjectOrigin::Kept);
     for (trigger, script) in defaults(module) {
         if catalog::find(schema, &trigger.relation).is_none() {
             continue;
         }
         if !has_table(before, &trigger) {
-            in_schema(schema, || run(&script, &[]));
+            if is_new || !script.contains("\n-- Only in a new installation.") {
+                in_schema(schema, || run(&script, &[]));
+            }
         } else if let Some(definition) = kept.index().get(&trigger)
             && has_table(&objects(schema, ObjectOrigin::Module), &trigger)
         {
@@ -31,6 +36,7 @@ pub fn apply(module: &Module, schema: &str, before: &SchemaDescription) {
                 quote_ident(&trigger.name)
             );
             in_schema(schema, || run(&create, &[]));
+            brackets::option::restore_from_copy(schema, &trigger.relation);
         }
     }
 }

@@ -75,7 +75,7 @@ unsafe fn is_clock_as(column: &pg_sys::TargetEntry, name: &CStr) -> bool {
 
 /// # Safety
 /// `node` is a part of an analyzed query.
-unsafe fn is_clock(node: *mut Node) -> bool {
+pub(super) unsafe fn is_clock(node: *mut Node) -> bool {
     // SAFETY: the tag of a node tells its struct.
     unsafe {
         match (*node).type_ {

@@ -17,6 +17,10 @@ struct OriginSearch {
     /// The stack of views that are being searched. It ends the recursion if views read each other.
     views: Vec<Oid>,
     found: BTreeSet<ColumnOrigin>,
+    /// The innermost columns of views that are computed from no column, as `count(*)` is.
+    computed: BTreeSet<ColumnOrigin>,
+    /// How often a column was added to `found` or `computed`, including repetitions.
+    additions: usize,
 }
 
 /// Follows a column through joins, subqueries, WITH queries and other views. Columns that only a
@@ -27,6 +31,15 @@ pub fn of(relation: Oid, column: i16) -> BTreeSet<ColumnOrigin> {
     search.found
 }
 
+/// Like [`of`], but if a view under `view` computes a column from no other column, as with
+/// `count(*)`, that column of the view counts as an origin too.
+pub fn with_computed(view: Oid, column: i16) -> BTreeSet<ColumnOrigin> {
+    let mut search = OriginSearch::default();
+    search.relation(view, column);
+    search.computed.remove(&(view.to_u32(), column));
+    &search.found | &search.computed
+}
+
 impl OriginSearch {
     fn relation(&mut self, oid: Oid, column: i16) {
         let Some(relation) = catalog::try_open(oid, pg_sys::AccessShareLock as _) else {
@@ -34,12 +47,18 @@ impl OriginSearch {
         };
         if !relation.is_view() {
             self.found.insert((oid.to_u32(), column));
+            self.additions += 1;
         } else if !self.views.contains(&oid) {
+            let additions = self.additions;
             self.views.push(oid);
             // SAFETY: the relation is a view. It stays open and locked, and the search changes
             // nothing in its query.
             unsafe { self.output(pg_sys::get_view_query(relation.as_ptr()), column, 0) };
             self.views.pop();
+            if self.additions == additions {
+                self.computed.insert((oid.to_u32(), column));
+                self.additions += 1;
+            }
         }
     }
 

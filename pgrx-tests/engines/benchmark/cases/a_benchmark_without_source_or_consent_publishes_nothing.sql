@@ -3,6 +3,7 @@
 -- source table and its consent table are dropped.
 \ir ../clock.sql
 \ir ../community.sql
+SELECT test.show_rough_rows('figures');
 CALL form_block(1);
 CALL form_block(6);
 -- The event triggers would refuse to commit this alone.

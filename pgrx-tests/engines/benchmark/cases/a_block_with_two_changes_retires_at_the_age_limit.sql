@@ -3,6 +3,7 @@
 -- benchmark is refreshed at intervals over 210 simulated days.
 \ir ../clock.sql
 \ir ../community.sql
+SELECT test.show_rough_rows('figures');
 CALL form_block(1);
 CALL form_block(6);
 CALL form_block(11, 'alone');

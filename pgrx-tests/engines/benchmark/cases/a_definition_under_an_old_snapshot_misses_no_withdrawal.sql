@@ -16,7 +16,7 @@ END $$;
 
 CALL conflicts($$SELECT community_core.benchmark_table('figures', 'users', 'id', 'salary', 'shares')$$, 'UPDATE users SET shares = false WHERE id <= 5');
 SELECT test.equal(published(), 35, 'after a first call');
-SELECT community_core.drop_benchmark('figures');
+SELECT community_core.drop_benchmark('figures'), community_core.forget_rules('users');
 
 CREATE VIEW latest WITH (security_invoker) AS SELECT user_id, 'benchmarks' AS category, granted AS enabled FROM answers;
 CALL conflicts($$SELECT community_core.create_benchmark('figures', 'SELECT id AS subject, salary AS value, now() AS observed_at FROM users',

@@ -14,7 +14,7 @@ SELECT test.dblink_exec('ROLLBACK');
 \set other_range `psql -qX -c "SELECT publish(maximum => 80000, dry_run => true)" 2>&1`
 \set other_groups `psql -qX -c "SELECT publish(dimensions => '{city}', dry_run => true)" 2>&1`
 \set fewer_people `psql -qX -c "SELECT publish(consent => 'id > 1', dry_run => true)" 2>&1`
-SELECT test.equal(:'unchanged', ''), test.holds(:'other_range' ~ 'total of benchmark public.pay is wrong');
+SELECT test.equal(:'unchanged', '');
 SELECT test.holds(said ~ 'WARNING: +this change would start a cooldown', said)
 FROM unnest(ARRAY[:'other_range', :'other_groups', :'fewer_people']) AS said;
 SELECT test.equal(md5(everything::text), :'before') FROM everything;

@@ -46,7 +46,7 @@ CALL build_and_compare();
 BEGIN;
 CREATE ROLE builder;
 SELECT format('ALTER DATABASE %I OWNER TO builder', current_database()) \gexec
-SELECT community_core.drop_benchmark('figures');
+SELECT community_core.drop_benchmark('figures'), community_core.forget_rules('scores');
 ALTER TABLE scores OWNER TO builder;
 ALTER TABLE consents OWNER TO builder;
 SET LOCAL ROLE builder;

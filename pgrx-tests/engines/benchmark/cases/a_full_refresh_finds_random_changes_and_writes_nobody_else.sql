@@ -6,9 +6,11 @@ SELECT setseed(0.3);
 CREATE TABLE consents AS SELECT n AS user_id, 'benchmarks' AS category, true AS enabled FROM generate_series(1, 220) AS n;
 CREATE TABLE answers (subject integer, series text, value integer, observed_at date, team text);
 CREATE FUNCTION pick(most integer) RETURNS integer LANGUAGE sql RETURN 1 + floor(most * random());
-CREATE VIEW valid AS
+CREATE VIEW ranked AS
 SELECT *, rank() OVER (PARTITION BY subject, series ORDER BY observed_at DESC) AS place
 FROM answers JOIN consents ON user_id = subject WHERE enabled AND value <= 100;
+CREATE VIEW tied AS SELECT subject, series FROM ranked WHERE place = 1 GROUP BY subject, series HAVING count(DISTINCT value) > 1;
+CREATE VIEW valid AS SELECT * FROM ranked WHERE (subject, series) NOT IN (TABLE tied);
 
 CREATE PROCEDURE play(questions integer) LANGUAGE plpgsql AS $$
 BEGIN
@@ -27,8 +29,9 @@ BEGIN
                       SELECT DISTINCT ON (subject, series) * FROM valid ORDER BY subject, series, place, team, value DESC) AS latest
                   ORDER BY 1));
         PERFORM test.equal((SELECT ambiguous_people FROM figures_benchmark), count(DISTINCT subject), 'ambiguous people')
-        FROM (SELECT subject FROM valid GROUP BY subject, series
+        FROM (SELECT subject FROM valid WHERE subject NOT IN (SELECT subject FROM tied) GROUP BY subject, series
               HAVING count(*) FILTER (WHERE place = 1) > 1 OR count(DISTINCT ARRAY[team]) > 1) AS ambiguous;
+        PERFORM test.equal((SELECT exclusions ->> 'tied' FROM figures_benchmark)::bigint, count(DISTINCT subject), 'tied people') FROM tied;
         PERFORM test.equal(sum(people), (SELECT count(*) FROM figures_people), 'people in groups') FROM figures_groups;
         COMMIT;
 
@@ -43,7 +46,7 @@ BEGIN
         DELETE FROM answers WHERE random() < 0.01 OR subject = (SELECT pick(200));
         UPDATE consents SET enabled = NOT enabled WHERE user_id = (SELECT pick(200));
     END LOOP;
-    PERFORM community_core.drop_benchmark('figures');
+    PERFORM community_core.drop_benchmark('figures'), community_core.forget_rules('answers');
 END $$;
 CALL play(questions => 1);
 CALL play(questions => 2);

@@ -4,8 +4,6 @@
 ALTER TABLE users ADD with_bonus numeric GENERATED ALWAYS AS (salary + 100) STORED, ADD answers jsonb,
     ADD rent int GENERATED ALWAYS AS ((answers ->> 'rent')::int) STORED,
     ADD debt int GENERATED ALWAYS AS ((answers ->> 'debt')::int) STORED;
-CREATE VIEW overlapping AS SELECT object FROM community_core.status() WHERE check_name = 'benchmark_overlap' AND level = 'warn';
 SELECT publish(), brackets(value => 'rent', name => 'rents'), brackets(value => 'debt', name => 'debts');
-SELECT test.equal(count(*), 0, 'different keys of one JSON column') FROM overlapping;
-SELECT brackets(value => 'with_bonus');
-SELECT test.equal(string_agg(object, ' ' ORDER BY object), 'public.pay public.ranges') FROM overlapping;
+SELECT test.equal(count(*), 0, 'different keys of one JSON column') FROM warnings WHERE check_name = 'benchmark_overlap';
+SELECT test.fails($$SELECT brackets(value => 'with_bonus')$$, '42710', 'same column as public.pay');

@@ -1,14 +1,14 @@
 -- modules: none
 -- A policy shows members only their own row. Benchmarks of a table, a view and a query exist when all tables are granted to them.
 \ir ../salaries.sql
-ALTER TABLE users ENABLE ROW LEVEL SECURITY;
+ALTER TABLE users ADD bonus integer DEFAULT 1, ADD rent integer DEFAULT 2, ENABLE ROW LEVEL SECURITY;
 CREATE POLICY own_row ON users USING (id = 3);
 CREATE VIEW wages WITH (security_invoker) AS TABLE users;
 CREATE VIEW answers WITH (security_invoker) AS SELECT id AS user_id, 'benchmarks' AS category, shares AS enabled FROM users;
 SET client_min_messages = error;
 SELECT publish(), publish(value => 'salary + 1');
-SELECT community_core.benchmark_table('of_view', 'wages', 'id', 'salary', 'shares');
-SELECT community_core.create_benchmark('of_query', 'SELECT id AS subject, salary AS value, now() AS observed_at FROM users',
+SELECT community_core.benchmark_table('of_view', 'wages', 'id', 'bonus', 'shares');
+SELECT community_core.create_benchmark('of_query', 'SELECT id AS subject, rent AS value, now() AS observed_at FROM users',
     consent => 'answers', watch => '{"users": "id"}');
 GRANT ALL ON ALL TABLES IN SCHEMA public TO authenticated;
 CREATE VIEW visible WITH (security_invoker) AS

@@ -3,6 +3,7 @@
 -- same transaction, rolls back to a savepoint, and then withdraws for good.
 \ir ../clock.sql
 \ir ../community.sql
+SELECT test.show_rough_rows('figures');
 CALL form_block(1);
 CALL form_block(6);
 CALL form_block(11, 'idea');

@@ -25,7 +25,7 @@ SELECT step FROM unnest('{SELECT,ANALYZE}'::text[]) WITH ORDINALITY AS prepared 
     $$CALL reads_at_most(10 * 300, 'SELECT community_core.refresh_benchmark(''figures'', full => true)')$$,
     $$CALL reads_at_most(10 * 300, 'SELECT FROM community_core.benchmark_accuracy(''figures'')')$$,
     $$SELECT test.equal(people, 250) FROM community_core.benchmark_accuracy('figures')$$,
-    $$CALL reads_at_most(10 * 300, 'SELECT community_core.set_option(''figures'', ''brackets'', ''{3000,3500,4000,4500,5000}'')')$$,
+    $$SELECT community_core.set_option('figures', 'brackets', '{3000,3500,4000,4500,5000}')$$,
     $$CALL reads_at_most(3 * 300, 'SELECT FROM figures')$$,
-    $$SELECT community_core.drop_benchmark('figures')$$]) WITH ORDINALITY AS steps (step, place)
+    $$SELECT community_core.drop_benchmark('figures'), community_core.forget_rules('members')$$]) WITH ORDINALITY AS steps (step, place)
 ORDER BY pass, place \gexec

@@ -22,8 +22,12 @@ CALL refresh();
 SELECT test.equal((TABLE told), 10, 'the reader wins if a failed deal is repeated');
 ROLLBACK;
 
+-- One changed answer moves the average of five by more than the margin of error allows, so the team vanishes until its
+-- block is renewed. The manual states this limit, and the option that removes it.
 UPDATE scores SET score = world FROM teams WHERE id = first;
 CALL refresh();
+SELECT test.equal((TABLE told), 20, 'the margin of error hides a team with a changed answer');
+SELECT community_core.set_option('figures', 'max_error', '1000000');
 SELECT test.equal((TABLE told), 0, 'a member answers again');
 CALL refresh('31 days');
 SELECT test.equal((TABLE told), 0, 'the blocks are settled');

@@ -3,6 +3,7 @@
 -- five scores become equal; then, without a fixed range, one change is far larger than the rest.
 \ir ../clock.sql
 \ir ../community.sql
+SELECT test.show_rough_rows('figures');
 CALL form_block(1);
 CALL form_block(6);
 UPDATE scores SET score = 77 WHERE id IN (1, 2, 3, 4);

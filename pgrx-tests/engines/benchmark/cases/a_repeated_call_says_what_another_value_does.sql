@@ -8,12 +8,12 @@ SELECT publish();
 SELECT test.equal(:'said', '', 'another expression for the same values');
 \set dry `:run "SELECT publish(':bonus', dry_run => true)"`
 \set real `:run "SELECT publish(':bonus')"`
-SELECT test.holds(said ~ 'benchmark public.pay can keep publishing the former values for a month or longer', said) FROM unnest(ARRAY[:'dry', :'real']) AS said;
+SELECT test.holds(said ~ 'benchmark public.pay keeps the former values, or hides their groups, for a month or longer', said) FROM unnest(ARRAY[:'dry', :'real']) AS said;
 \set dry `:run "SELECT publish(dimensions => '{city}', dry_run => true)"`
 \set real `:run "SELECT publish(dimensions => '{city}')"`
 SELECT test.holds(said ~ 'cooldown' AND said !~ 'former values', said) FROM unnest(ARRAY[:'dry', :'real']) AS said;
 
-SELECT community_core.drop_benchmark('pay');
+SELECT community_core.drop_benchmark('pay'), community_core.forget_rules('users');
 BEGIN;
 SELECT publish();
 SELECT community_core.set_option('pay', 'brackets', '{40000,55000,70000,85000,110000}');

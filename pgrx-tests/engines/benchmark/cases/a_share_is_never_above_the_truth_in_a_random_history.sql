@@ -3,6 +3,7 @@
 \ir ../clock.sql
 \ir ../community.sql
 CALL define('{stage,industry}');
+SELECT test.show_rough_rows('figures');
 CREATE VIEW compared AS
 SELECT dimensions, share, contributors::numeric / (
            SELECT count(*) FROM scores JOIN consents ON user_id = id WHERE enabled AND to_jsonb(scores) @> dimensions) AS truth

@@ -2,6 +2,7 @@
 \ir ../arrivals.sql
 \ir ../skewed.sql
 CALL define(4);
+SELECT test.show_rough_rows('figures');
 INSERT INTO arrived TABLE coming;
 INSERT INTO consents SELECT id FROM coming;
 CALL refresh();
@@ -20,11 +21,11 @@ DELETE FROM figures_groups WHERE people = 0;
 UPDATE figures_groups SET (buckets, counts, total) = ('{}', '{}', 0);
 INSERT INTO figures_groups (dimensions, buckets, counts, total)
 SELECT label, array_agg(released), array_agg(1), sum(value) FROM figures_blocks JOIN figures_people USING (block) GROUP BY label;
-ALTER TABLE figures_benchmark DROP deal_in, DROP ambiguous_people;
-ALTER TABLE figures_people DROP tried, DROP is_ambiguous;
-ALTER TABLE figures_groups DROP depth, DROP has_failed_deal;
 CREATE TEMP TABLE bars AS SELECT dimensions FROM community_core.benchmark('figures');
 SELECT test.holds(of_twenty < 30, 'starved') FROM score;
+ALTER TABLE figures_benchmark DROP deal_in, DROP ambiguous_people, DROP exclusions;
+ALTER TABLE figures_people DROP tried, DROP is_ambiguous;
+ALTER TABLE figures_groups DROP depth, DROP has_failed_deal, DROP drifts, DROP drift_counts;
 
 SELECT community_core.migrate_modules();
 SELECT 'CALL refresh(''10 days'')',

@@ -3,6 +3,7 @@
 -- integer to bigint and then to strings, and define the benchmark again.
 \ir ../clock.sql
 \ir ../community.sql
+SELECT test.show_rough_rows('figures');
 SELECT format('CALL form_block(%s)', first) FROM generate_series(1, 16, 5) AS first \gexec
 DELETE FROM consents WHERE user_id = 1;
 UPDATE scores SET score = 99 WHERE id = 6;

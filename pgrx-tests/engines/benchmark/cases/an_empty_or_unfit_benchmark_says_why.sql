@@ -15,4 +15,4 @@ SELECT test.equal(count(*), 0) FROM warning;
 SELECT test.holds(min(detail) ~ 'publishes nothing.*benchmark_coverage') FROM accuracy;
 INSERT INTO consents SELECT id FROM staff;
 CALL refresh();
-SELECT test.holds(min(detail) ~ 'near the true') FROM accuracy;
+SELECT test.holds(min(detail) ~ 'margin of error is within max_error') FROM accuracy;

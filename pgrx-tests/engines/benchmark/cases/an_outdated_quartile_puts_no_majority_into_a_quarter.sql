@@ -1,6 +1,7 @@
 -- modules: none
 \ir ../clock.sql
 \ir ../community.sql
+SELECT test.show_rough_rows('figures');
 CREATE FUNCTION place(person integer) RETURNS text LANGUAGE plpgsql AS $$
 BEGIN
     PERFORM set_config('request.jwt.claims', json_build_object('sub', person)::text, true);

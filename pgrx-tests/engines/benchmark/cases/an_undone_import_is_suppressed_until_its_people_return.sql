@@ -3,6 +3,7 @@
 \ir ../clock.sql
 \ir ../salaries.sql
 SELECT setseed(0.1), publish(dimensions => '{city}');
+SELECT test.show_rough_rows('pay');
 CREATE VIEW shown AS
 SELECT string_agg(contributors || ' at ' || average, ', ' ORDER BY city) FROM pay WHERE city IS NOT NULL;
 CREATE PROCEDURE import_and_undo(factor numeric, last_id integer DEFAULT 60) LANGUAGE plpgsql AS $$

@@ -1,8 +1,9 @@
 -- modules: none
--- In communities of three sizes, with and without churn, the groups' averages must remain visible
--- and close to the truth. The results are means over months 10 to 18, and in the long form over
--- three seeds. docs/details/benchmark-privacy.md quotes them.
+-- In communities of three sizes, with and without churn, the groups must keep blocks whose averages are
+-- close to the truth, even where the margin of error would hide them.
+-- The results are means over months 10 to 18, and in the long form over three seeds.
 \ir ../simulation.sql
+SELECT test.show_rough_rows('figures');
 CREATE TEMP TABLE targets (people, error, visible) AS VALUES (1000, 1.5, 1), (400, 2.5, 0.99), (100, 7, 0.93);
 SELECT format('CALL simulate(%s, %s, %s)', people, churn, seed)
 FROM targets, unnest('{0,0.03}'::numeric[]) AS churn, generate_series(1, test.short_or_long(1, 3)) AS seed \gexec

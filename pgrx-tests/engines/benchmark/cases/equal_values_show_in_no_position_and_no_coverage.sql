@@ -3,6 +3,7 @@
 -- one has a single person. An app role reads statistics, coverage and positions.
 \ir ../clock.sql
 \ir ../community.sql
+SELECT test.show_rough_rows('figures');
 SELECT arrive(n, CASE WHEN n > 36 THEN 90 ELSE 20.3 END) FROM generate_series(1, 40) AS n;
 SELECT arrive(100 + n, 20, 'usual'), arrive(200 + n, 70, 'unusual') FROM generate_series(1, 6) AS n;
 SELECT arrive(300, 50, 'small');

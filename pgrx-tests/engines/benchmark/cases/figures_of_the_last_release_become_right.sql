@@ -5,7 +5,7 @@
 -- Two members of each block have changed, which froze it. People with the usual answer were left without a block.
 UPDATE shop.scores SET score = score + 20 WHERE user_id IN (SELECT unnest(members[1:2]) FROM shop.by_team_blocks);
 CALL refresh(benchmark => 'shop.by_team');
-SELECT test.equal(min(average), 51) FROM shop.by_team WHERE team IS NULL;
+SELECT test.equal(count(*), 0, 'outdated totals') FROM shop.by_team WHERE team IS NULL;
 INSERT INTO shop.scores SELECT test.id(n), 0, 'team 0' FROM generate_series(1, 90) AS n;
 INSERT INTO shop.consent_preferences SELECT test.id(n), 'benchmarks', true FROM generate_series(1, 90) AS n;
 INSERT INTO shop.by_team_people SELECT test.id(n), '{team 0}', 0, 0 FROM generate_series(1, 90) AS n;
@@ -16,9 +16,10 @@ CREATE TEMP TABLE published AS SELECT block, members FROM shop.by_team_blocks;
 GRANT ALL ON founders.irs_by_group TO anon;
 
 ALTER EXTENSION community_core UPDATE;
+SELECT test.equal(value, NULL, 'an existing site keeps its blocks') FROM community_core.options('founders.irs_by_group') WHERE name = 'brackets';
 SELECT test.equal(has_table_privilege('anon', 'founders.irs_by_group', 'SELECT'), false);
-SELECT test.equal(min(level), 'warn') FROM community_core.status() WHERE (check_name, object) = ('benchmark_accuracy', 'shop.by_team');
-CALL refresh(benchmark => 'shop.by_team');
+SELECT test.equal(count(*), 0, 'rows that omit most people') FROM shop.by_team WHERE team IS NULL;
+CALL refresh('1 day', 'shop.by_team');
 SELECT test.equal(count(*), 3) FROM community_core.benchmark_accuracy('shop.by_team') WHERE covered = 1 AND abs(published_average - true_average) <= 0.5;
 SELECT test.equal(count(*), 12, 'the blocks stay') FROM published NATURAL JOIN shop.by_team_blocks;
 

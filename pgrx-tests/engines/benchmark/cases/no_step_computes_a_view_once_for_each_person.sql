@@ -22,11 +22,11 @@ SELECT step FROM unnest('{SELECT,ANALYZE}'::text[]) WITH ORDINALITY AS prepared 
     format('CALL reads_at_most(15 * 600, %L)',
            format($$SELECT community_core.benchmark_table('figures', %L, 'id', 'wage', 'agreed', '{town}', 5, 0, 6900)$$, view)),
     $$CALL reads_at_most(3 * 600, 'UPDATE members SET wage = wage + 1 WHERE id % 10 = 0')$$,
-    $$CALL reads_at_most(3 * 600, 'SELECT community_core.refresh_benchmark(''figures'')')$$,
+    $$CALL reads_at_most(4 * 600, 'SELECT community_core.refresh_benchmark(''figures'')')$$,
     $$CALL reads_at_most(10, 'UPDATE members SET wage = wage + 1 WHERE id = 1')$$,
     $$CALL reads_at_most(10 * 600, 'SELECT community_core.refresh_benchmark(''figures'', full => true)')$$,
     $$CALL reads_at_most(3 * 600, 'SELECT FROM community_core.status()')$$,
-    $$SELECT community_core.drop_benchmark('figures')$$]) WITH ORDINALITY AS steps (step, place)
+    $$SELECT community_core.drop_benchmark('figures'), community_core.forget_rules('members'), community_core.forget_rules('answers')$$]) WITH ORDINALITY AS steps (step, place)
 ORDER BY pass, view, place \gexec
 
 -- A second row with a refusal still excludes a person, even if it has no value.

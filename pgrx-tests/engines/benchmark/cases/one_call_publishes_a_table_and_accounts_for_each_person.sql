@@ -14,11 +14,11 @@ SELECT test.equal(has_table_privilege('anon', 'pay_consents', 'SELECT, DELETE'),
 UPDATE users SET shares = NULL WHERE id = 1;
 SELECT test.equal(max(contributors), 55, 'a withdrawal needs no refresh') FROM pay;
 SELECT test.equal(publish(dimensions => '{city}', maximum => 100000) -> 'in cooldown', '4', 'people in the cooldown');
-SELECT community_core.drop_benchmark('pay');
+SELECT community_core.drop_benchmark('pay'), community_core.forget_rules('users');
 
 SELECT publish('users.salary > 85000 -- a boolean', $$id <= 60 AND now() > '2000-01-01'$$);
 SELECT test.equal(min(average), 0.25, 'share of salaries above 85000') FROM pay;
-SELECT community_core.drop_benchmark('pay');
+SELECT community_core.drop_benchmark('pay'), community_core.forget_rules('users');
 
 CREATE FUNCTION agrees(integer) RETURNS boolean STABLE LANGUAGE sql AS 'SELECT true FROM users';
 SELECT test.fails(format('SELECT publish(%s, dry_run => %L)', arguments, is_dry), state, pattern) FROM (VALUES

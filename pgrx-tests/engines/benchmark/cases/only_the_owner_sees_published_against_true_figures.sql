@@ -7,10 +7,12 @@ SELECT test.equal((SELECT level FROM warning), 'ok');
 UPDATE scores SET score = score + 60 WHERE id <= 3;
 SELECT arrive(6, 60);
 CALL refresh();
-SELECT test.equal(array_agg(concat_ws(' ', people, covered, published_average, true_average, published_median, true_median, is_far)),
-                  '{6 0.83 30 65 65 t,6 0.83 30 65 65 t}')
+SELECT test.holds(bool_and(published_average IS NULL AND true_average = 65), 'a hidden row') FROM community_core.benchmark_accuracy('figures');
+SELECT test.show_rough_rows('figures');
+SELECT test.equal(array_agg(concat_ws(' ', people, covered, published_average, true_average, published_median, true_median)),
+                  '{6 0.83 30 65 65,6 0.83 30 65 65}')
 FROM unnest('{true,false}'::boolean[]) AS is_full, community_core.benchmark_accuracy('figures', is_full) WHERE dimensions = '{}';
-SELECT test.holds((SELECT level = 'warn' AND detail || hint !~ '\d' FROM warning));
+SELECT test.holds((SELECT level = 'ok' AND detail !~ '\d' FROM warning));
 
 CALL define('{stage,industry}');
 SELECT arrive(n, n, 'stage ' || n % 3, 'industry ' || n % 7) FROM generate_series(10, 50) AS n;

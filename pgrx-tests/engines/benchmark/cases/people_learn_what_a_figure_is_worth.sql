@@ -3,6 +3,7 @@
 -- min_coverage. Then groups are set up that benchmark_coverage must explain with different reasons.
 \ir ../clock.sql
 \ir ../community.sql
+SELECT test.show_rough_rows('figures');
 CREATE VIEW shares AS SELECT share FROM community_core.benchmark_shares('figures') WHERE dimensions ->> 'stage' = 'seed';
 CREATE FUNCTION reason(stage text, industry text DEFAULT NULL) RETURNS text LANGUAGE sql AS $$
     SELECT reason FROM community_core.benchmark_coverage('figures') WHERE dimensions = jsonb_strip_nulls(jsonb_build_object('stage', stage, 'industry', industry))

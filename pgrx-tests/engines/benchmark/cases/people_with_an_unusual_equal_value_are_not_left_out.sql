@@ -3,6 +3,7 @@
 -- their own. The benchmark is refreshed over two months.
 \ir ../clock.sql
 \ir ../community.sql
+SELECT test.show_rough_rows('figures');
 SELECT arrive(100 + n, n, 'idea') FROM generate_series(1, 30) AS n;
 CALL form_block(1);
 CALL form_block(6);

@@ -39,7 +39,7 @@ CREATE TABLE expected_blocks (label text[] COLLATE "C", members bigint[]);
 
 CREATE PROCEDURE set_up(way ways, has_series boolean) LANGUAGE plpgsql AS $$
 BEGIN
-    PERFORM community_core.drop_benchmark(name) FROM community_core.benchmarks();
+    PERFORM community_core.drop_benchmark(name), community_core.forget_rules('"User"') FROM community_core.benchmarks();
     TRUNCATE "User", answers, expected_blocks;
     FOR person IN 1 .. 20 LOOP
         INSERT INTO "User" VALUES (person, person);
@@ -53,6 +53,7 @@ BEGIN
                CASE WHEN has_series THEN ', generate_series(1, 2) AS series' END, way.condition),
         '{team}', consent => CASE WHEN way.consent IS NULL THEN 'answers' ELSE 'agreed' END::regclass,
         watch => way.watch || '{"User": "id"}', minimum => 0, maximum => 100, band => 1);
+    PERFORM test.show_rough_rows('figures');
 END $$;
 
 CREATE PROCEDURE compare(way ways, has_series boolean) LANGUAGE plpgsql AS $$

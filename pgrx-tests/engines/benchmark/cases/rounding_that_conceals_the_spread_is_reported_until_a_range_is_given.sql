@@ -18,7 +18,7 @@ SELECT test.equal(count(*), 0, 'warnings with a range') FROM warnings;
 SELECT test.equal(min(median), 1970, 'median') FROM years;
 
 -- status() otherwise reads only the rounded values of so many people.
-SELECT community_core.drop_benchmark('years');
+SELECT community_core.drop_benchmark('years'), community_core.forget_rules('users');
 INSERT INTO users SELECT n, 0, NULL, true FROM generate_series(61, 20001) AS n;
 SELECT publish('born + 20');
 SELECT test.holds(min(detail) ~ 'standard deviation', 'all years are rounded to 2000') FROM warnings;

@@ -1,6 +1,7 @@
 -- modules: none
 \ir ../clock.sql
 \ir ../community.sql
+SELECT test.show_rough_rows('figures');
 CALL form_block(1);
 CALL form_block(6);
 CALL form_block(11);

@@ -15,7 +15,7 @@ SELECT define('SELECT id, salary AS amount, org_consents AS agrees, 1 AS place F
 SELECT test.equal(publish(), '{"included": 40}');
 UPDATE teams SET takes_part = false WHERE id = 1;
 SELECT test.holds(published() <= 20, 'the withdrawal of a team counts at once');
-SELECT community_core.drop_benchmark('figures');
+SELECT community_core.drop_benchmark('figures'), community_core.forget_rules('users');
 
 -- The country is two joins away.
 CREATE TABLE countries AS SELECT 1 AS id, 47 AS code;

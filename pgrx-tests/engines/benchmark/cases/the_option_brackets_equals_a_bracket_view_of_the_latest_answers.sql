@@ -11,10 +11,10 @@ CREATE TABLE answers (subject text, series text, value integer, team text, level
 CREATE FUNCTION pick(most integer) RETURNS integer LANGUAGE sql RETURN floor(most * random());
 SELECT community_core.create_benchmark('figures', 'TABLE answers', '{team,level}', consent => 'consents',
                                        watch => '{"answers": "subject"}', minimum => 0, maximum => 100);
-SELECT community_core.set_option('figures', 'brackets', '{10,30,50,70,90}');
+SELECT community_core.set_option('figures', 'brackets', '{0,20,40,60,80,100}');
 
 CREATE TABLE latest (id text PRIMARY KEY, series text, value integer, team text, level integer, shares boolean);
-SELECT community_core.create_bracket_view('model', 'latest', 'id', 'value', 'shares', '{10,30,50,70,90}', '{series,team,level}');
+SELECT community_core.create_bracket_view('model', 'latest', 'id', 'value', 'shares', '{0,20,40,60,80,100}', '{series,team,level}');
 
 DO $$
 BEGIN
@@ -22,14 +22,14 @@ BEGIN
         INSERT INTO consents (user_id, enabled) SELECT pick(80), random() < 0.95 FROM generate_series(1, 40);
         DELETE FROM consents WHERE random() < 0.2;
         INSERT INTO answers (subject, series, value, team, level)
-        SELECT pick(80), pick(2), nullif(pick(110), 7), nullif(pick(3), 0), nullif(pick(3), 0) FROM generate_series(1, 60);
+        SELECT pick(80), pick(2), nullif(pick(100), 7), nullif(pick(3), 0), nullif(pick(3), 0) FROM generate_series(1, 60);
         DELETE FROM answers WHERE random() < 0.1;
         IF round % 3 = 0 THEN PERFORM community_core.refresh_benchmark('figures'); END IF;
 
         DELETE FROM latest;
         INSERT INTO latest
         SELECT DISTINCT ON (1) (subject, series)::text, series, value, team, level, (SELECT bool_and(enabled) FROM consents WHERE user_id = subject)
-        FROM answers WHERE value <= 100 ORDER BY 1, observed_at DESC;
+        FROM answers WHERE value IS NOT NULL ORDER BY 1, observed_at DESC;
         PERFORM test.equal(
             ARRAY(SELECT (series, team, level, contributors, average, median)::text FROM figures ORDER BY 1),
             ARRAY(SELECT model::text FROM model WHERE series IS NOT NULL ORDER BY 1));

@@ -9,25 +9,24 @@ CREATE PROCEDURE define_value(value text) LANGUAGE sql AS $$
 $$;
 CREATE VIEW problems AS SELECT * FROM community_core.status() WHERE check_name ~ '^benchmark|attachment|rule_lost' AND level <> 'ok';
 
+BEGIN;
+CALL switch('{0,2,50,100}');
+SELECT test.fails($$CALL define_value('score::integer')$$, '22023', 'three integers');
+ROLLBACK;
 SELECT test.fails(format('CALL switch(%L)', edges), '22023', 'brackets')
 FROM unnest(ARRAY['', 'off', '{}', '{1,2}', '{3,2,1}', '{1,1,2}', '{1,NULL,3}', '{1,2,NaN}', '{0,1,1e31}']) AS edges;
-\set wide `psql -qX -c "BEGIN" -c "CALL switch('{0,10,100}')" 2>&1`
 \set first `psql -qX -c "CALL switch('{0, 20.0, 40, 60, 80, 100}')" 2>&1`
 \set same `psql -qX -c "CALL switch('{0,20,40,60,80,100}')" 2>&1`
 \set other `psql -qX -c "BEGIN" -c "CALL switch('{0,25,50,75,100}')" 2>&1`
 \set repeated `psql -qX -c "SET client_min_messages = notice" -c "CALL define()" 2>&1`
-SELECT test.holds(:'wide' ~ 'WARNING.*inaccurate', :'wide'), test.equal(:'first' || :'same', ''),
-       test.holds(:'other' ~ 'WARNING.*edges .* have changed', :'other'), test.holds(:'repeated' ~ 'NOTICE.*keeps its option brackets', :'repeated');
+SELECT test.equal(:'first' || :'same', ''),
+       test.holds(:'other' ~ 'ERROR.*edges split a bracket', :'other'), test.holds(:'repeated' ~ 'NOTICE.*keeps its option brackets', :'repeated');
 SELECT community_core.refresh_benchmark('figures', full => true), shown(NULL) AS total \gset
 SELECT test.holds(:'total' ~ '^40 at'), test.equal(count(*), 0, 'problems') FROM problems;
 SELECT test.holds(count(*) = 3 AND bool_and(covered = 1 AND abs(published_average - true_average) < 5), 'accuracy')
 FROM community_core.benchmark_accuracy('figures', full => false);
 
--- Brackets of one or two integers are refused, whether the edges or the values change.
-BEGIN;
-CALL switch('{0,2,50,100}');
-SELECT test.fails($$CALL define_value('score::integer')$$, '22023', 'three integers');
-ROLLBACK;
+-- Brackets of one or two integers are refused when the edges change, as they were above when the values did.
 CALL define_value('score::integer');
 SELECT test.fails($$CALL switch('{0,2,50,100}')$$, '22023', 'three integers');
 

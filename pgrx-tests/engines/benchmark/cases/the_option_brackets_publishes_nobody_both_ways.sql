@@ -5,6 +5,7 @@
 \ir ../salaries.sql
 \ir ../clock.sql
 SELECT publish();
+SELECT test.show_rough_rows('pay');
 CREATE PROCEDURE switch(edges text) LANGUAGE sql AS $$ SELECT community_core.set_option('pay', 'brackets', edges) $$;
 CREATE FUNCTION shown() RETURNS bigint LANGUAGE sql AS $$ SELECT coalesce(max(contributors), 0) FROM community_core.benchmark('pay') $$;
 \set edges {40000,55000,70000,85000,100000}
@@ -25,7 +26,7 @@ SELECT test.equal(publish(dry_run => true), '{"included": 80}');
 SELECT test.equal(share, 0.2, 'the share of the new people') FROM community_core.benchmark_shares('pay');
 SELECT community_core.set_option('pay', 'min_coverage', '0.5');
 SELECT test.equal(reason, 'below min_coverage') FROM community_core.benchmark_coverage('pay');
-SELECT community_core.set_option('pay', 'min_coverage', NULL);
+SELECT community_core.set_option('pay', 'min_coverage', '0');
 
 BEGIN;
 DELETE FROM users WHERE id > 60;

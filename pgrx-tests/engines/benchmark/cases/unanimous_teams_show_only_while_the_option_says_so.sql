@@ -10,7 +10,10 @@ SELECT community_core.set_option('figures', 'unanimous', 'show');
 CALL refresh();
 SELECT test.equal(shown(), '6 at 70', 'the failed deal is repeated');
 SELECT community_core.set_option('figures', 'unanimous', NULL);
+BEGIN;
+SELECT test.show_rough_rows('figures');
 SELECT test.equal(shown(), NULL), test.equal(shown(NULL), '12 at 19', 'the block has left the total, too');
+ROLLBACK;
 SELECT test.equal(reason, 'people rest') FROM community_core.benchmark_coverage('figures') WHERE dimensions ->> 'stage' = 'seed';
 
 SELECT community_core.set_option('figures', 'unanimous', 'show'), community_core.set_option('figures', 'min_coverage', '0.5');

@@ -4,6 +4,8 @@ SET search_path = public, community_core;
 CREATE VIEW bypassed AS SELECT * FROM status() WHERE check_name = 'attachment';
 \set run 'psql -qXAt -c "SET search_path = public, community_core" 2>&1 -c'
 CREATE TABLE users (id int PRIMARY KEY, pay int, shares boolean, name text, made_at timestamptz, friend int);
+-- Only a benchmark that is older than the child is accepted.
+SELECT benchmark_table('pay', 'users', 'id', 'pay', 'shares');
 CREATE TABLE old_users () INHERITS (users);
 CREATE TABLE calls AS SELECT unnest(ARRAY[
     $$audit_changes('users')$$, $$benchmark_table('pay', 'users', 'id', 'pay', 'shares')$$,

@@ -2,8 +2,10 @@
 //! k people who are published and suppressed together.
 //!
 //! [`labels`] chooses the groups of new blocks, and [`distribution`] their members. [`statistics`]
-//! derives rounded averages and quantiles from the published values.
+//! derives rounded averages and quantiles from the published values, and [`margin`] decides whether
+//! they are accurate enough to be shown.
 
 pub mod distribution;
 pub mod labels;
+pub mod margin;
 pub mod statistics;

@@ -11,6 +11,10 @@ use std::ops::Range;
 /// The fractions of the columns `median`, `p25`, `p75` and `p90`.
 pub const QUANTILES: [f64; 4] = [0.5, 0.25, 0.75, 0.9];
 
+/// The limits for values if the user gives no `minimum` and `maximum`. Sums of larger values could
+/// overflow.
+pub const WIDEST_RANGE: (f64, f64) = (-1e30, 1e30);
+
 #[derive(Clone, Copy, Debug)]
 pub struct Rules {
     pub k: i64,
@@ -59,6 +63,12 @@ pub fn step(minimum: f64, maximum: f64) -> f64 {
     format!("{:.0e}", factor.unwrap_or(1.0) * power)
         .parse()
         .unwrap_or(power)
+}
+
+/// Checks whether a range spans at most 100, as that of a score does. One or two values may then
+/// dominate a statistic. A wider range is taken to be that of amounts, whose outliers are secret.
+pub fn is_scale(range: Option<(f64, f64)>) -> bool {
+    range.is_some_and(|(minimum, maximum)| maximum - minimum <= 100.0 + 1e-9)
 }
 
 /// Pairs of a value and the number of people who have it, sorted by value.
@@ -167,7 +177,7 @@ impl Histogram {
         self.deviation() < step && highest - lowest < 100.0 * step
     }
 
-    pub fn mean_absolute(&self) -> f64 {
+    fn mean_absolute(&self) -> f64 {
         let sizes = self
             .0
             .iter()
@@ -180,14 +190,6 @@ impl Histogram {
     pub fn noise_filter(&self) -> impl Fn(f64) -> f64 + use<> {
         let noise = 1e-13 * self.mean_absolute();
         move |value| if value.abs() < noise { 0.0 } else { value }
-    }
-
-    /// Returns the values of the `count` people who are farthest from 0, the farthest first.
-    pub fn largest(&self, count: usize) -> Vec<f64> {
-        let mut bins = self.0.clone();
-        bins.sort_by(|a, b| b.0.abs().total_cmp(&a.0.abs()));
-        let values = |(value, people)| (0..people).map(move |_: i64| value);
-        bins.into_iter().flat_map(values).take(count).collect()
     }
 
     /// Returns the mean of the window around the quantile `fraction`, or `None` if there are too

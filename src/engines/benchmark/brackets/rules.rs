@@ -6,7 +6,6 @@
 //! keeps the previous names of its table and columns. The rule's partner is the view.
 
 use super::existing;
-use crate::attachment::feature::ViewRules;
 use crate::attachment::names::is_replaced;
 use crate::attachment::stored_rules::{self, RuleKey, StoredRule};
 use crate::attachment::table::Table;
@@ -17,12 +16,6 @@ use pgrx::pg_sys::Oid;
 
 /// The value of `community_state.rule.kind`.
 const KIND: &str = "create_bracket_view";
-
-pub const HOOKS: ViewRules = ViewRules {
-    store_missing,
-    losses: describe_losses,
-    forget: forget_losses,
-};
 
 /// A previous name of something that a bracket view reads.
 #[derive(Clone, PartialEq)]
@@ -78,11 +71,11 @@ pub fn store_if_missing(view: &Table, table: &Table) {
         && catalog::has_privileges_of(view.owner, table.owner)
         && of_view(&view.name).is_none()
     {
-        key(&view.name, &table.name).store_without_trigger();
+        key(&view.name, &table.name).store_without_trigger("{}");
     }
 }
 
-fn store_missing() {
+pub fn store_missing() {
     for view in existing::views(None) {
         if let Some(table) = existing::table_of(view.oid) {
             store_if_missing(&view, &table);
@@ -147,7 +140,7 @@ impl FormerName {
     }
 }
 
-fn describe_losses() -> Vec<(Table, String)> {
+pub fn describe_losses() -> Vec<(Table, String)> {
     let mut described = Vec::new();
     for rule in all() {
         let view = &rule.key.partner;
@@ -176,7 +169,7 @@ fn describe_losses() -> Vec<(Table, String)> {
     described
 }
 
-fn forget_losses(target: &Table) -> i64 {
+pub fn forget_losses(target: &Table) -> i64 {
     let mut forgotten = 0;
     for rule in all() {
         let mut of_target = losses(&rule);

@@ -5,22 +5,14 @@ use super::edges::Edges;
 use crate::pg::catalog::quote_ident;
 use crate::text::template::substitute;
 
-/// Returns the dimensions, `contributors`, `average` and `median` of each group of k people.
-pub const STATISTICS: &str = include_str!("view.sql");
+/// The query of a bracket view, which omits the groups whose average may be far off.
+pub const SHOWN_GROUPS: &str = "<statistics>
+SELECT <outputs> contributors, average, median FROM community_core_brackets
+WHERE NOT is_beyond_edges AND NOT has_wide_brackets AND NOT community_core.is_anonymous_guest()";
 
-/// Checks whether the brackets move the average of at least 20 people by more than 10 %.
-pub const IS_FAR: &str = "
-SELECT count(*) >= 20 AND abs(avg(((<bounds>)[bracket] + (<bounds>)[bracket + 1]) / 2 - exact)) > 0.1 * avg(abs(exact))
-FROM (<people>) AS person WHERE state IN ('included', 'beyond the edges')";
-
-/// Counts the published groups in which the amounts beyond the edges exceed a tenth of the sum. A
-/// salary of 380 under a top edge of 100 contributes 280.
-pub const CUT_OFF_GROUPS: &str = "
-SELECT count(*) FROM (
-    SELECT count(*) AS people, sum(abs(exact)) AS total,
-           sum(greatest(exact - (<bounds>)[cardinality(<bounds>)], (<bounds>)[1] - exact, 0)) AS beyond
-    FROM (<people>) AS person WHERE state IN ('included', 'beyond the edges') GROUP BY () <cube>) AS sums
-WHERE people >= <k> AND beyond > 0.1 * total";
+/// Returns each group of k people, with the dimensions, `contributors`, `average`, `median`, `p25`,
+/// `p75`, `is_beyond_edges` and `has_wide_brackets`.
+pub const ALL_GROUPS: &str = "<statistics> TABLE community_core_brackets";
 
 pub struct StatisticsQuery {
     /// A query for each person's `exact` value, `bracket` and `state`. It calls the dimensions `d0`
@@ -50,11 +42,14 @@ impl StatisticsQuery {
             ("<outputs>", &each("<key> AS <column>, ").concat()),
             ("<cube>", &cube),
             ("<bounds>", &self.edges.bounds),
-            ("<scale>", &self.edges.scale.to_string()),
+            ("<outer_edges>", &self.edges.outer),
+            ("<is_even>", &self.edges.is_even.to_string()),
+            ("<scale>", &self.edges.scale),
             ("<k>", &self.k.to_string()),
             ("<band>", &self.band.to_string()),
         ];
-        substitute(template, &parts)
+        let template = template.replace("<statistics>", include_str!("view.sql"));
+        substitute(&template, &parts)
     }
 }
 

@@ -8,13 +8,13 @@ use crate::attachment::table::{Table, TableColumn};
 use crate::attachment::{check, locks::SetupLocks, side_tables};
 use crate::engines::benchmark::brackets::edges::Edges;
 use crate::engines::benchmark::brackets::statistics_query::{
-    CUT_OFF_GROUPS, IS_FAR, STATISTICS, StatisticsQuery, per_dimension,
+    SHOWN_GROUPS, StatisticsQuery, per_dimension,
 };
 use crate::engines::benchmark::brackets::{existing, rules};
 use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::objects::{anonymous, tenant};
 use crate::engines::benchmark::setup::measure;
-use crate::engines::benchmark::setup::{overlap, views};
+use crate::engines::benchmark::setup::{admission::Admission, views};
 use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::{self, lookup, quote_ident};
 use crate::pg::owner_rights::as_owner;
@@ -22,21 +22,19 @@ use crate::pg::query;
 use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, sql_error_code};
 use crate::text::template::substitute;
 use pgrx::pg_sys::{FLOAT4OID, FLOAT8OID, INT2OID, INT4OID, INT8OID, NUMERICOID};
-use pgrx::{AnyNumeric, Array, PgLogLevel, PgRelation, PgSqlErrorCode};
+use pgrx::{AnyNumeric, Array, PgRelation, PgSqlErrorCode};
 
 const STATES: &str =
     "SELECT state, count(*) FROM (<people>) AS person GROUP BY 1 ORDER BY 2 DESC, 1";
 
-const FORCES_POLICIES: &str =
-    "SELECT relrowsecurity AND relforcerowsecurity FROM pg_class WHERE oid = $1";
-
 struct BracketView {
     table: Table,
+    is_integer: bool,
     query: StatisticsQuery,
 }
 
 /// Creates or replaces the view. Returns the number of people in each state, such as `included`.
-pub fn create(request: TableRequest, edges: Array<AnyNumeric>) -> Vec<(String, i64)> {
+pub fn create(request: TableRequest, edges: Option<Array<AnyNumeric>>) -> Vec<(String, i64)> {
     let given_name = request.name;
     let view = BracketView::check(request, edges);
     let name = view.choose_name(given_name);
@@ -46,26 +44,16 @@ pub fn create(request: TableRequest, edges: Array<AnyNumeric>) -> Vec<(String, i
         let states = query::rows(&view.query.sql(STATES), &[], |row| {
             (row.value(1), row.value(2))
         });
-        let is_inaccurate = view.query.edges.has_wide_bracket
-            || query::is_true(&view.query.sql(IS_FAR), &[])
-            || query::value::<i64>(&view.query.sql(CUT_OFF_GROUPS), &[]) > Some(0);
+        let admission = Admission::of_bracket_view(&name);
         view.store(&name);
+        admission.admit_bracket_view();
         rules::store(&Table::existing(name.required("")), &view.table);
-
-        if is_inaccurate {
-            errors::inaccurate_edges(&name.view()).report(PgLogLevel::WARNING);
-        }
-        if query::is_true(FORCES_POLICIES, &[view.table.oid.into()]) {
-            let table = view.table.name.to_string();
-            errors::forced_policies(&name.view(), &table).report(PgLogLevel::WARNING);
-        }
-        overlap::warn_of_bracket_view(&name, view.table.oid);
         states
     })
 }
 
 impl BracketView {
-    fn check(request: TableRequest, edges: Array<AnyNumeric>) -> BracketView {
+    fn check(request: TableRequest, edges: Option<Array<AnyNumeric>>) -> BracketView {
         if lookup::is_view(request.target)
             && let Some(view) = lookup::RelationName::of(request.target)
         {
@@ -122,7 +110,11 @@ impl BracketView {
             k: grouping.k.into(),
             band: grouping.k.into(),
         };
-        BracketView { table, query }
+        BracketView {
+            table,
+            is_integer,
+            query,
+        }
     }
 
     /// Qualifies the name, and raises an error if it is taken by another relation, owner or tenant.
@@ -162,7 +154,7 @@ impl BracketView {
             .acquire();
         let former = name.oid("").and_then(views::view_text);
 
-        let query = self.query.sql(STATISTICS);
+        let query = self.query.sql(SHOWN_GROUPS);
         let view = name.view();
         let statement = format!("CREATE OR REPLACE VIEW {view} WITH (security_barrier) AS {query}");
         if let Err(failure) = attempt(|| query::execute_ddl(&statement)) {
@@ -178,9 +170,33 @@ impl BracketView {
 
         match former {
             None => views::restrict_default_privileges(name.required("")),
-            Some(query) if query.contains(&format!("({})[", self.query.edges.bounds)) => (),
-            Some(_) => errors::changed_edges(&view).report(PgLogLevel::WARNING),
+            Some(query) if self.splits_brackets_of(&query) => {
+                error::raise(errors::splits_brackets(&view));
+            }
+            Some(_) => (),
         }
+    }
+
+    /// Compares the edges with those in the `former` query of the view. Its first array has the
+    /// inner edges, and its last one has the bounds, which are 0.5 further out for integers.
+    fn splits_brackets_of(&self, former: &str) -> bool {
+        let numbers = |before: &str| -> Vec<f64> {
+            let list = before.rsplit('{').next().unwrap_or_default();
+            list.split(',').filter_map(|one| one.parse().ok()).collect()
+        };
+        let mut arrays: Vec<_> = former.split("}'::numeric[]").collect();
+        arrays.pop();
+        let [inner, .., bounds] = arrays[..] else {
+            return false;
+        };
+        let [lowest, .., highest] = numbers(bounds)[..] else {
+            return false;
+        };
+
+        let overhang = if self.is_integer { 0.5 } else { 0.0 };
+        let mut published = numbers(inner);
+        published.extend([lowest + overhang, highest - overhang]);
+        self.query.edges.split(&published)
     }
 }
 

@@ -8,48 +8,27 @@
 //!   unless the benchmark is still [`unread`].
 //! - Resetting it starts a cooldown for everybody, because nothing records whom the brackets have
 //!   included. Setting it again ends that cooldown, since those people were published in brackets.
+//!   A benchmark in which nobody consents yet needs no cooldown.
 
-use crate::engines::benchmark::brackets::option;
-use crate::engines::benchmark::brackets::source::SourceBrackets;
-use crate::engines::benchmark::brackets::unread;
-use crate::engines::benchmark::changes::{cooldown, queue};
-use crate::engines::benchmark::objects::layout::Layout;
-use crate::engines::benchmark::objects::name::{BenchmarkName, fill_placeholder};
+use crate::engines::benchmark::brackets::{option, unread};
+use crate::engines::benchmark::changes::cooldown::{self, CooldownCause};
+use crate::engines::benchmark::changes::queue;
+use crate::engines::benchmark::objects::layout;
+use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::objects::statements as sql;
 use crate::engines::benchmark::over_view::{PersonView, failure};
 use crate::engines::benchmark::setup::definition;
-use crate::error::{self, brackets as errors};
+use crate::error::brackets as errors;
 use crate::pg::query;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
-
-/// The key of a marker row in `<name>_memory`, the table of cooldowns. The marker means that the
-/// cooldown for everybody was caused only by resetting the option, so setting the option again may
-/// end it. Both rows have the same `rests_until`.
-const AFTER_BRACKETS: &str = "'00000000-0000-0000-0000-000000000001'::uuid";
-
-/// Inserts the marker [`AFTER_BRACKETS`], unless a cooldown for everybody is already in effect for
-/// another reason, such as `note_lost_commits()`. It must run before the reset starts its own
-/// cooldown for everybody, or it would find that one.
-const MARK_COOLDOWN: &str = "
-DELETE FROM <memory> WHERE person = <after_brackets>;
-INSERT INTO <memory> SELECT <after_brackets>, now() + <cooldown>
-WHERE NOT EXISTS (SELECT FROM <memory> WHERE person = <everybody> AND rests_until > now())";
-
-/// Ends the cooldown for everybody if it has the marker [`AFTER_BRACKETS`]. A refresh may have
-/// copied that cooldown to people's rows in `<name>_people`, so those rows are deleted too. The
-/// cooldowns that individual people had before remain in `<name>_memory`.
-const END_MARKED_COOLDOWN: &str = "
-WITH mark AS (DELETE FROM <memory> WHERE person = <after_brackets> RETURNING rests_until),
-ended AS (DELETE FROM <memory> WHERE person = <everybody> AND rests_until = (TABLE mark) RETURNING rests_until)
-DELETE FROM <people> WHERE block IS NULL AND rests_until = (TABLE ended)";
 
 /// Deletes the people of an [`unread`] benchmark, so that suppressing its blocks starts no
 /// cooldown. If the transaction has repeated the create call, that call may have started cooldowns
 /// for the members of these unpublished blocks, and they are deleted too.
 const DISCARD_UNREAD: &str = "
 DELETE FROM <people> WHERE true;
-DELETE FROM <memory> WHERE person <> <everybody>";
+DELETE FROM <memory> WHERE <is_personal>";
 
 const DISCARD_REPORTS: &str = "
 DELETE FROM <queue> WHERE true;
@@ -69,49 +48,41 @@ pub fn switch(view: Oid, former: Option<&str>) {
 
     name.owner_switch().run(|| {
         definition::restore(&name);
-        query::execute_ddl(&name.sql(sql::WAIT_FOR_REFRESH));
+        layout::lock_out_refreshes(&name);
         option::store_copy(&name, edges.as_deref());
-        let Some(edges) = &edges else {
-            return switch_to_blocks(&name);
-        };
-
-        option::require_fit(&name, edges);
-        if former.is_some() {
-            error::benchmark::changed_edges(&name.view()).report(PgLogLevel::WARNING);
-        } else {
-            switch_to_brackets(&name);
-        }
-        if SourceBrackets::of(&name, edges).is_inaccurate() {
-            errors::inaccurate(&name.view()).report(PgLogLevel::WARNING);
+        match (&edges, former) {
+            (Some(edges), Some(_)) => option::admit(&name, edges, former),
+            (Some(edges), None) => switch_to_brackets(&name, edges),
+            (None, Some(former)) => switch_to_blocks(&name, former),
+            (None, None) => (),
         }
     });
 }
 
-fn switch_to_brackets(name: &BenchmarkName) {
-    execute_with_mark(name, END_MARKED_COOLDOWN);
+fn switch_to_brackets(name: &BenchmarkName, edges: &str) {
+    let had_brackets = cooldown::end_for_everybody(name, CooldownCause::Brackets);
+    option::admit(name, edges, had_brackets.then_some(edges));
     if unread::contains(name) {
         query::execute_ddl(&name.sql(DISCARD_UNREAD));
     }
     cooldown::suppress_all_blocks(name);
-    if name.layout() >= Layout::V0_4 {
-        query::execute_ddl(&name.sql("UPDATE <benchmark> SET ambiguous_people = 0 WHERE one"));
+    query::execute_ddl(&name.sql("UPDATE <benchmark> SET ambiguous_people = 0 WHERE one"));
+    if layout::is_current(name) {
+        query::execute_ddl(&name.sql("UPDATE <benchmark> SET exclusions = NULL WHERE one"));
     }
     if cooldown::is_remembered(name) {
         errors::switched_on(&name.view()).report(PgLogLevel::NOTICE);
     }
 }
 
-fn switch_to_blocks(name: &BenchmarkName) {
+fn switch_to_blocks(name: &BenchmarkName, former: &str) {
     // There are no blocks, but this also makes the next refresh read the whole source.
     cooldown::suppress_all_blocks(name);
-    execute_with_mark(name, MARK_COOLDOWN);
-    cooldown::start_for_everybody(name);
-    errors::switched_off(&name.view()).report(PgLogLevel::NOTICE);
-}
-
-fn execute_with_mark(name: &BenchmarkName, statement: &str) {
-    let statement = fill_placeholder(statement, "after_brackets", AFTER_BRACKETS);
-    query::execute_ddl(&name.sql(&statement));
+    if option::may_have_published(name) {
+        option::remember(name, former);
+        cooldown::start_until(name, None, Some(CooldownCause::Brackets));
+        errors::switched_off(&name.view()).report(PgLogLevel::NOTICE);
+    }
 }
 
 /// Refreshes a benchmark with brackets, which stores nothing about people but their cooldowns. The

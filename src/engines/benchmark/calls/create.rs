@@ -6,21 +6,21 @@
 use super::options::OPTIONS;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::{check, side_tables, stored_rules, table::Table};
-use crate::engines::benchmark::accuracy::totals;
 use crate::engines::benchmark::brackets::unread;
 use crate::engines::benchmark::changes::{cooldown, report};
 use crate::engines::benchmark::objects::consent;
-use crate::engines::benchmark::objects::layout::{Layout, MIGRATIONS};
+use crate::engines::benchmark::objects::layout;
 use crate::engines::benchmark::objects::name::{
     BenchmarkName, SOURCE, TABLES, fill_placeholder, with_settings,
 };
 use crate::engines::benchmark::objects::person_id::IdType;
 use crate::engines::benchmark::objects::tenant;
 use crate::engines::benchmark::objects::triggers::{self, CreatePurpose, Watched};
+use crate::engines::benchmark::setup::admission::Admission;
 use crate::engines::benchmark::setup::definition::BenchmarkDefinition;
 use crate::engines::benchmark::setup::measure::{check_grouping, check_range, refuse};
 use crate::engines::benchmark::setup::source::{FIXED, SourceColumns};
-use crate::engines::benchmark::setup::{checks, search_path, transition, views};
+use crate::engines::benchmark::setup::{predecessors, search_path, transition, views};
 use crate::engines::benchmark::spec::Holds;
 use crate::error;
 use crate::pg::catalog::side_table;
@@ -33,8 +33,13 @@ use pgrx::PgRelation;
 use pgrx::prelude::*;
 
 /// Creates or changes the benchmark, and returns its watched tables. `ids_differ` is the result of
-/// [`transition::compare_ids`].
-pub fn create(definition: &BenchmarkDefinition, ids_differ: Option<bool>) -> Vec<Watched> {
+/// [`transition::compare_ids`]. A caller that changes a view of the benchmark itself must pass the
+/// `admission` from before that change.
+pub fn create(
+    definition: &BenchmarkDefinition,
+    ids_differ: Option<bool>,
+    admission: Option<Admission>,
+) -> Vec<Watched> {
     check(definition);
     let (schema, table) = BenchmarkName::parse(definition.name);
     let consent = definition.consent.unwrap_or_else(|| {
@@ -91,6 +96,8 @@ pub fn create(definition: &BenchmarkDefinition, ids_differ: Option<bool>) -> Vec
         source.warn_if_case_insensitive(definition.source, &definition.dimensions);
 
         let exists = name.oid("benchmark").is_some();
+        let admission =
+            admission.unwrap_or_else(|| with_settings(|| Admission::of_benchmark(&name)));
         let schemas = || tenant::schemas(name.oid(SOURCE), triggers::tables(&name));
         let former_schemas = (exists && is_unqualified).then(|| with_settings(schemas));
         let gains_series = definition.has_series && !name.has_series();
@@ -102,8 +109,8 @@ pub fn create(definition: &BenchmarkDefinition, ids_differ: Option<bool>) -> Vec
                     &id_type.name(),
                 )));
                 unread::add(&name);
-            } else if name.layout() < Layout::V0_4 {
-                MIGRATIONS.into_iter().for_each(query::execute_ddl);
+            } else {
+                layout::migrate(&name);
             }
         });
 
@@ -164,11 +171,9 @@ pub fn create(definition: &BenchmarkDefinition, ids_differ: Option<bool>) -> Vec
                 query::execute_ddl(&name.sql(report::SUSPEND));
             }
 
-            if definition.purpose == CreatePurpose::Publish {
-                if is_new || missed_changes {
-                    transition::require_latest_people(&name);
-                }
-                checks::warn_at_creation(&name, tables.iter().map(|table| table.oid));
+            admission.admit_benchmark(&name, &watched);
+            if definition.purpose == CreatePurpose::Publish && (is_new || missed_changes) {
+                transition::require_latest_people(&name);
             }
         });
         if gains_series {
@@ -415,18 +420,15 @@ pub fn drop(name: &str) {
 
     name.tables().for_each(side_table::release);
     name.owner_switch().run(|| {
+        predecessors::remember_dropped(&name);
         triggers::drop_all(&name, |_| true);
         let definition = format!("{}_benchmark", name.table);
         stored_rules::forget_partner(&lookup::RelationName::new(&name.schema, &definition));
 
-        let view = name.oid("").and_then(Table::of);
         query::execute_ddl(&name.sql("DROP VIEW IF EXISTS <view>, <source>"));
         if name.own_consent_view().is_some() {
             query::execute_ddl(&name.sql("DROP VIEW <consents>"));
         }
         query::execute_ddl(&name.sql(&format!("DROP TABLE IF EXISTS <{}>", TABLES.join(">, <"))));
-        if let Some(view) = view {
-            totals::VERDICTS.delete_finding(&view);
-        }
     });
 }

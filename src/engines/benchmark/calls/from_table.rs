@@ -13,13 +13,16 @@ use super::options::OPTIONS;
 use super::refresh::refresh;
 use crate::attachment::{check, options, table::Table};
 use crate::engines::benchmark::accuracy;
+use crate::engines::benchmark::arithmetic::statistics::WIDEST_RANGE;
 use crate::engines::benchmark::changes::cooldown;
+use crate::engines::benchmark::objects::layout;
 use crate::engines::benchmark::objects::name::{
     BenchmarkName, CONSENT_IN_ROW, CONSENTS, CONSENTS_MARK, with_settings,
 };
 use crate::engines::benchmark::objects::triggers::{self, CreatePurpose};
 use crate::engines::benchmark::over_view::plan::WatchPlan;
 use crate::engines::benchmark::over_view::{PersonView, failure};
+use crate::engines::benchmark::setup::admission::Admission;
 use crate::engines::benchmark::setup::definition::BenchmarkDefinition;
 use crate::engines::benchmark::setup::measure::{self, Grouping, Measure};
 use crate::engines::benchmark::setup::view_checks;
@@ -96,9 +99,10 @@ pub fn create(request: TableRequest, purpose: CreatePurpose) -> Vec<(String, i64
         .acquire();
     as_owner(benchmark.table.owner, || {
         let ids_differ = transition::compare_ids(&name, &benchmark.table, &benchmark.subject);
+        let admission = Admission::of_benchmark(&name);
         let consent = benchmark.create_consent_view(&name);
         let definition = benchmark.definition(given_name, consent, CreatePurpose::Publish);
-        create::create(&definition, ids_differ);
+        create::create(&definition, ids_differ, Some(admission));
         benchmark.refresh_and_count(&name, &name)
     })
 }
@@ -271,7 +275,7 @@ impl TableBenchmark {
             let view = trial.view();
             let consent = self.create_consent_view(&trial);
             let definition = self.definition(&view, consent, CreatePurpose::DryRun);
-            let tables = create::create(&definition, None);
+            let tables = create::create(&definition, None, Some(Admission::of_benchmark(name)));
             if let Some(existing) = name.oid("") {
                 for option in &OPTIONS {
                     let value = options::stored(existing, option.name);
@@ -344,7 +348,7 @@ impl TableBenchmark {
             ],
         );
 
-        let (minimum, maximum) = self.measure.range.unwrap_or(measure::WIDEST_RANGE);
+        let (minimum, maximum) = self.measure.range.unwrap_or(WIDEST_RANGE);
         let (stored, people) = crate::engines::benchmark::reading::states::count(name);
         let arguments = [minimum.into(), maximum.into(), stored.into(), people.into()];
         let mut states = Vec::new();
@@ -408,7 +412,10 @@ fn lacks_published(name: &BenchmarkName, trial: &BenchmarkName) -> bool {
 /// block because of equal or dominant values. Only the existing one has recorded that failure, so
 /// the real call may publish fewer people than the dry run.
 fn includes_withheld(name: &BenchmarkName, trial: &BenchmarkName) -> bool {
-    let query = name.sql("SELECT subject::text FROM <people> WHERE <tried> IS NOT NULL")
+    if !layout::is_usable(name) {
+        return false;
+    }
+    let query = name.sql("SELECT subject::text FROM <people> WHERE tried IS NOT NULL")
         + &trial
             .sql(" INTERSECT SELECT subject::text FROM <people> WHERE block IS NOT NULL LIMIT 1");
     !query::values::<String>(&query, &[]).is_empty()

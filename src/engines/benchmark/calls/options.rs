@@ -5,7 +5,7 @@
 use super::brackets_switch;
 use crate::attachment::options::OptionDefinition;
 use crate::engines::benchmark::brackets;
-use crate::engines::benchmark::objects::layout::Layout;
+use crate::engines::benchmark::objects::layout;
 use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::objects::options::{
     self, MAX_ERROR, MIN_COVERAGE, SHOW, shows_unanimous,
@@ -31,9 +31,10 @@ const UNANIMOUS: OptionDefinition = OptionDefinition {
 
 const BRACKETS: OptionDefinition = OptionDefinition {
     name: brackets::option::NAME,
-    accepts: "3 to 21 ascending numbers, such as {0,20,40,60,80,100}",
+    accepts: "on, or 3 to 21 ascending edges such as {0,20,40,60,80,100}",
     default: None,
-    description: "Publishes statistics of the brackets between these edges instead of blocks, so readers can learn a person's bracket. \
+    description: "Publishes statistics of brackets instead of blocks, so readers can learn a person's bracket. \
+                  With on, the brackets are the tenths of the range, or grow by about a quarter each without a range. \
                   Setting or resetting it excludes the published people for 30 days.",
     applies: |view| BenchmarkName::of_view(view).is_some(),
     parse: brackets::option::parse,
@@ -53,16 +54,16 @@ fn apply_unanimous(view: Oid, former: Option<&str>) {
     }
 
     name.owner_switch().run(|| {
-        query::execute_ddl(&name.sql(sql::WAIT_FOR_REFRESH));
-        if is_shown && name.layout() >= Layout::V0_4 {
+        layout::lock_out_refreshes(&name);
+        if is_shown {
             query::execute_ddl(
                 &name.sql(
                     "UPDATE <people> SET tried = NULL WHERE block IS NULL AND tried IS NOT NULL",
                 ),
             );
-        } else if !is_shown && let Some(blocks) = Blocks::open(&name, is_shown) {
+        } else if let Some(blocks) = Blocks::open(&name, is_shown) {
             renewal::suppress_too_equal(&blocks);
-            query::execute_ddl(&name.sql(sql::update_dates(&name)));
+            query::execute_ddl(&name.sql(sql::UPDATE_DATES));
         }
     });
 }

@@ -7,19 +7,21 @@
 //! such as a survey question, has separate statistics.
 
 use super::brackets_switch;
-use crate::engines::benchmark::accuracy::totals::{self, SourceFacts};
 use crate::engines::benchmark::brackets;
 use crate::engines::benchmark::changes::{hidden, pending, queue};
 use crate::engines::benchmark::objects::anonymous;
-use crate::engines::benchmark::objects::layout::Layout;
+use crate::engines::benchmark::objects::exclusions::Exclusions;
+use crate::engines::benchmark::objects::layout;
 use crate::engines::benchmark::objects::name::{BenchmarkName, collect_rows, fill_placeholder};
 use crate::engines::benchmark::objects::options;
 use crate::engines::benchmark::objects::person_id::PersonId;
 use crate::engines::benchmark::objects::statements as sql;
 use crate::engines::benchmark::over_view::{PersonView, failure};
 use crate::engines::benchmark::publish::blocks::{Blocks, Series};
-use crate::engines::benchmark::publish::scan::{OutsideRange, SourceScan};
-use crate::engines::benchmark::publish::{checksum, first_build, renewal, waiting};
+use crate::engines::benchmark::publish::scan::SourceScan;
+use crate::engines::benchmark::publish::{
+    checksum, drift, excluded, first_build, renewal, replaced_ids, waiting,
+};
 use crate::engines::benchmark::setup::{checks, definition, unwatched};
 use crate::error;
 use crate::pg::query::{self, Record};
@@ -59,6 +61,17 @@ struct Reports {
     is_suspended: bool,
 }
 
+/// The people whom a refresh has read without finding one usable latest value.
+#[derive(Default)]
+struct Irregular {
+    /// They may have a latest value outside the range. `None` means that anybody may.
+    outside: Option<Vec<PersonId>>,
+    /// They have different values in several rows with their latest time, and are excluded.
+    tied: Vec<PersonId>,
+    /// Somebody has rows in several groups or repeats the latest value, and one of them counts.
+    has_ambiguous: bool,
+}
+
 /// Refreshes the benchmark. Returns false, with a message, if another session is refreshing it, its
 /// source view was dropped, or the view that `benchmark_table()` got as its target fails.
 pub fn refresh(name: &str, full: bool) -> bool {
@@ -88,6 +101,7 @@ pub fn refresh(name: &str, full: bool) -> bool {
 
 impl Refresh<'_> {
     fn begin(name: &BenchmarkName) -> Option<Refresh<'_>> {
+        layout::make_usable(name);
         definition::restore(name);
         let read = |row: &Record| {
             let flags = [2, 3, 4, 6].map(|column| row.value::<bool>(column));
@@ -105,8 +119,7 @@ impl Refresh<'_> {
             && (is_new_day || is_due == Some(true))
             && unwatched::has_unwatched_input(name);
         // A NULL `deal_in` means that no regrouping is scheduled yet, so do the first one now.
-        // Tables older than 0.4.0 lack that column and always yield NULL, so they never regroup.
-        let is_first = is_due.is_none() && name.layout() >= Layout::V0_4;
+        let is_first = is_due.is_none();
         Some(Refresh {
             name,
             blocks: Blocks::open(name, options::shows_unanimous(name))?,
@@ -130,47 +143,42 @@ impl Refresh<'_> {
 
         let before = self.sizes();
         let is_partial = reports.changed.is_some();
-        let mut facts = SourceFacts::from(OutsideRange::Possible);
-        if is_partial {
-            self.apply(&reports, reports.changed.as_ref());
+        let mut irregular = if is_partial {
+            self.apply(&reports, reports.changed.as_ref())
         } else {
-            facts = self.apply_whole_source(&reports);
-        }
+            self.apply_whole_source(&reports)
+        };
 
         let mut doubled = self.doubled_since(&before);
         // A series whose number of people has doubled is regrouped at once, which needs all its
         // people. The queue may lack some if the source reads a table without our triggers, so read
         // the whole source first.
         if is_partial && !doubled.is_empty() && unwatched::has_unwatched_input(name) {
-            facts = self.apply_whole_source(&Reports::default());
+            irregular = self.apply_whole_source(&Reports::default());
             doubled = self.doubled_since(&before);
         }
 
         let has_monthly = self.is_monthly || !doubled.is_empty();
         let is_monthly = |series: &Series| self.is_monthly || doubled.contains(series);
         let has_unfit = waiting::assign(blocks, self.dimensions, has_monthly, is_monthly);
-        if name.layout() >= Layout::V0_4 {
-            if has_unfit {
-                renewal::free_members_for_unfit(blocks);
-            }
-            blocks.execute(sql::SCHEDULE, &[self.is_monthly.into()]);
+        if has_unfit {
+            renewal::free_members_for_unfit(blocks);
         }
 
+        blocks.execute(sql::SCHEDULE, &[self.is_monthly.into()]);
         blocks.execute(sql::FINISH, &[]);
-        blocks.execute(sql::update_dates(name), &[]);
-        // Comparing the published totals with the true ones can require reading the source. Do it
-        // only if this refresh has read all of it anyway, or has doubled a series, as after an
-        // import.
-        if !is_partial || !doubled.is_empty() {
-            totals::store_verdicts(name, facts);
-        }
+        blocks.execute(sql::UPDATE_DATES, &[]);
+
+        let tied_before = Exclusions::of(name).map_or(0, |stored| stored.tied);
+        excluded::store(blocks, irregular.outside.as_deref(), &irregular.tied);
+        let tied = irregular.tied.len() as i64;
+        self.report_ambiguous(irregular.has_ambiguous || tied > tied_before);
     }
 
     /// Counts the people of each series, because a series that doubles within one refresh is
-    /// regrouped early. Returns an empty map if this refresh regroups anyway, or if the tables are
-    /// too old for regrouping.
+    /// regrouped early. Returns an empty map if this refresh regroups anyway.
     fn sizes(&self) -> BTreeMap<Series, i64> {
-        if self.is_monthly || self.name.layout() < Layout::V0_4 {
+        if self.is_monthly {
             return BTreeMap::new();
         }
         let read = |row: &Record| (row.text(1), row.value(2));
@@ -185,29 +193,28 @@ impl Refresh<'_> {
     }
 
     /// Records that among the `changed` people, those in `found` have several groups or several
-    /// latest rows in the source. Sends the client the benchmark's total of such people, unless it
-    /// is 0.
-    fn count_ambiguous(&self, changed: Option<&Vec<PersonId>>, found: &[PersonId]) {
-        let name = self.name;
+    /// latest rows in the source.
+    fn mark_ambiguous(&self, changed: Option<&Vec<PersonId>>, found: &[PersonId]) {
         let id_type = self.blocks.id_type;
-        if name.layout() < Layout::V0_4 || (found.is_empty() && checks::ambiguous_people(name) == 0)
-        {
-            return;
+        if !found.is_empty() || checks::ambiguous_people(self.name) > 0 {
+            let arguments = [id_type.array(changed), id_type.array(Some(found))];
+            self.blocks.execute(sql::MARK_AMBIGUOUS, &arguments);
         }
+    }
 
-        let arguments = [id_type.array(changed), id_type.array(Some(found))];
-        self.blocks.execute(sql::MARK_AMBIGUOUS, &arguments);
-        let people = checks::ambiguous_people(name);
+    /// Sends the client the number of people with several groups or latest rows, unless it is 0.
+    /// Repeating a warning at every refresh would fill the server's log, so it is only a notice
+    /// unless this refresh has found such a person.
+    fn report_ambiguous(&self, has_found: bool) {
+        let people = checks::ambiguous_people(self.name);
         if people > 0 {
-            // Warn only if this refresh has read an ambiguous person. Repeating the warning at
-            // every refresh would fill the server's log.
-            let level = if found.is_empty() {
-                PgLogLevel::NOTICE
-            } else {
+            let level = if has_found {
                 PgLogLevel::WARNING
+            } else {
+                PgLogLevel::NOTICE
             };
-            error::benchmark::ambiguous_people(&name.view(), &error::benchmark::people(people))
-                .report(level);
+            let people = error::benchmark::people(people);
+            error::benchmark::ambiguous_people(&self.name.view(), &people).report(level);
         }
     }
 
@@ -241,45 +248,48 @@ impl Refresh<'_> {
     }
 
     /// Reads the whole source without relying on the triggers' queue, and fills an empty benchmark
-    /// or applies the differences. Returns what it has learned for the check of the totals.
-    fn apply_whole_source(&self, reports: &Reports) -> SourceFacts {
+    /// or applies the differences.
+    fn apply_whole_source(&self, reports: &Reports) -> Irregular {
+        let irregular = self.apply_differences(reports);
+        drift::recount(self.name);
+        irregular
+    }
+
+    fn apply_differences(&self, reports: &Reports) -> Irregular {
         let has_row = |table| {
-            query::is_true(
-                &self.name.sql(&format!("SELECT EXISTS (TABLE {table})")),
-                &[],
-            )
+            let query = self.name.sql(&format!("SELECT EXISTS (TABLE {table})"));
+            query::is_true(&query, &[])
         };
-        if has_row("<people>") {
-            if let Some(expected) = &reports.expected
-                && let Some(outside) = checksum::confirm(&self.blocks, expected)
-            {
-                self.apply(reports, Some(expected));
-                return outside.into();
-            }
-
-            let scan = SourceScan::read(&self.blocks);
-            let outside = scan.outside;
-            self.apply(reports, scan.differing_people(&self.blocks).as_ref());
-            return outside.into();
+        let has_people = has_row("<people>");
+        if has_people
+            && let Some(expected) = &reports.expected
+            && checksum::confirm(&self.blocks, expected)
+        {
+            return self.apply(reports, Some(expected));
+        }
+        if !has_people && (self.name.has_series() || has_row("<memory>")) {
+            return self.apply(reports, None);
         }
 
-        if !self.name.has_series() && !has_row("<memory>") {
-            let scan = SourceScan::read(&self.blocks);
-            let outside = scan.outside;
-            if let Some(filled) = first_build::fill(&self.blocks, scan) {
-                self.count_ambiguous(None, &filled.tied);
-                let values = Some(filled.values);
-                return SourceFacts { outside, values };
-            }
+        let mut scan = SourceScan::read(&self.blocks);
+        let outside = Some(std::mem::take(&mut scan.outside));
+        let irregular = if has_people {
+            self.apply(reports, scan.differing_people(&self.blocks).as_ref())
+        } else if first_build::fill(&self.blocks, scan) {
+            self.mark_ambiguous(None, &[]);
+            Irregular::default()
+        } else {
+            self.apply(reports, None)
+        };
+        Irregular {
+            outside,
+            ..irregular
         }
-
-        self.apply(reports, None);
-        OutsideRange::Possible.into()
     }
 
     /// Reads the values of `people` from the source, and suppresses or renews their blocks. `None`
-    /// means all people.
-    fn apply(&self, reports: &Reports, people: Option<&Vec<PersonId>>) {
+    /// means all people, and requires [`drift::recount`] afterwards.
+    fn apply(&self, reports: &Reports, people: Option<&Vec<PersonId>>) -> Irregular {
         let blocks = &self.blocks;
         let id_type = blocks.id_type;
         let is_full = reports.changed.is_none();
@@ -296,24 +306,31 @@ impl Refresh<'_> {
         let mut left = Vec::new();
         let mut touched = Vec::new();
         let mut ambiguous = Vec::new();
+        let mut tied = Vec::new();
         let keep = |row: &Record| {
-            let list = if row.value(3) {
-                &mut ambiguous
-            } else {
-                &mut left
+            let list = match row.get(3) {
+                Some(true) => &mut tied,
+                Some(false) => &mut ambiguous,
+                None => &mut left,
             };
             list.extend(id_type.read(row));
             touched.extend(row.get::<i32>(2));
         };
-        self.name
-            .read_many(|| collect_rows(&statement, &arguments, keep));
-        self.count_ambiguous(reports.changed.as_ref(), &ambiguous);
+        let never_published = replaced_ids::never_published(blocks);
+        drift::follow(self.name, people.map_or(&[], Vec::as_slice), || {
+            self.name
+                .read_many(|| collect_rows(&statement, &arguments, keep));
+        });
+        self.mark_ambiguous(reports.changed.as_ref(), &ambiguous);
 
         blocks.execute(sql::RESTORE_COOLDOWNS, &[changed()]);
         if self.is_everybody_in_cooldown {
             let statement = fill_placeholder(sql::RESTORE_COOLDOWNS, "hash", "<everybody>");
             blocks.execute(&statement, &[changed()]);
         }
+
+        let has_replaced_ids = replaced_ids::never_published(blocks) > never_published
+            && replaced_ids::are_most_gone(blocks, left.len());
 
         // To find the blocks that lost a member, it is usually enough to check the people who left
         // or changed group. After a TRUNCATE (`is_suspended`), a changed value counts as a loss
@@ -327,6 +344,9 @@ impl Refresh<'_> {
         broken.extend(&reports.hidden);
         blocks.suppress(broken);
         blocks.execute(sql::DELETE_DEPARTED, &[left()]);
+        if has_replaced_ids {
+            replaced_ids::start_cooldown(blocks);
+        }
 
         if is_full {
             touched = self
@@ -335,5 +355,10 @@ impl Refresh<'_> {
         }
         renewal::renew(blocks, touched.clone());
         renewal::suppress_undone(blocks, touched);
+        Irregular {
+            outside: people.cloned(),
+            tied,
+            has_ambiguous: !ambiguous.is_empty(),
+        }
     }
 }

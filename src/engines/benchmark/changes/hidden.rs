@@ -7,8 +7,9 @@
 //! several blocks that have k changed members between them. The *range* is the benchmark's optional
 //! `minimum` and `maximum`.
 
-use crate::engines::benchmark::objects::layout::Layout;
+use crate::engines::benchmark::arithmetic::statistics::is_scale;
 use crate::engines::benchmark::objects::name::{BenchmarkName, fill_placeholder};
+use crate::engines::benchmark::objects::range;
 
 /// Joins each withdrawal with the person's block. Skips it if the person's published value
 /// (`released`) is among those that the source still has for the person (`kept`).
@@ -35,23 +36,20 @@ hit AS (
 /// Also hides the other blocks of a joint renewal that was concurrent with a withdrawal. Suppose
 /// that a member of block A withdraws while A and B are renewed. Readers may see A's old sum
 /// disappear, and then see B's changes alone. So B stays visible only if it has k changes of its
-/// own, and the benchmark has a range (`step`). Without a range, one huge change could make up
+/// own, and the range is that of a scale. Otherwise one huge change could make up
 /// nearly all of the difference.
 const JOINTLY_RENEWED: &str = "
 UNION
 SELECT unnest(renewed) FROM <benchmark> JOIN <groups> ON renewed_at = refreshed_at,
     (SELECT array_agg(block) FROM hit WHERE seen IS DISTINCT FROM (SELECT refreshed_at FROM <benchmark>)) AS early (blocks)
 WHERE renewed && early.blocks
-  AND (step IS NULL OR (SELECT count(*) FROM unnest(renewed) AS block WHERE block <> ALL (early.blocks)) < greatest(<k>, 3))";
+  AND (NOT <is_scale> OR (SELECT count(*) FROM unnest(renewed) AS block WHERE block <> ALL (early.blocks)) < greatest(<k>, 3))";
 
 /// Replaces `<hidden>` by two WITH queries: `hit` joins withdrawals with their blocks, and `hidden`
 /// lists the hidden blocks. `statement` must define the WITH query `withdrawn` before them.
 pub fn expand(name: &BenchmarkName, statement: &str) -> String {
-    let uncovered = if name.layout() >= Layout::V0_3 {
-        JOINTLY_RENEWED
-    } else {
-        ""
-    };
+    let is_scale = is_scale(range::of(name)).to_string();
+    let uncovered = fill_placeholder(JOINTLY_RENEWED, "is_scale", &is_scale);
     let hit = if name.has_series() {
         HIT_IN_SERIES
     } else {
@@ -65,14 +63,9 @@ pub fn expand(name: &BenchmarkName, statement: &str) -> String {
 /// refresh, which later reveals a concurrent refresh. Tables of release 0.2.0 lack the column
 /// `seen`, so the placeholder is removed for them.
 pub fn fill_seen(name: &BenchmarkName, statement: &str) -> String {
-    let seen = ", (SELECT refreshed_at FROM <benchmark>)";
-    fill_placeholder(
-        statement,
-        "seen",
-        if name.layout() >= Layout::V0_3 {
-            seen
-        } else {
-            ""
-        },
-    )
+    let mut seen = "";
+    if name.has_column("withdrawn", "seen") {
+        seen = ", (SELECT refreshed_at FROM <benchmark>)";
+    }
+    fill_placeholder(statement, "seen", seen)
 }

@@ -8,7 +8,6 @@
 //! value. Each *series*, such as a survey question, has separate statistics.
 
 use super::consent::ConsentRelation;
-use super::layout::{COLUMNS_SINCE_0_4, Layout};
 use super::person_id::{IdColumn, IdType};
 use super::person_row::PersonRow;
 use super::tenant;
@@ -62,17 +61,22 @@ const HASH: &str = "md5((SELECT salt FROM <benchmark>)::text || <identity>)::uui
 /// Sorts a person's source rows so that the one to publish comes first. At equal times the
 /// dimensions decide before the value, so that the person's group never depends on the value.
 const LATEST_FIRST: &str = "observed_at DESC NULLS LAST, dimensions COLLATE \"C\", value DESC";
+/// True for a person's latest source row if another one has the same time and a different value.
+/// Neither counts then, because any choice between them would bias the statistics.
+const IS_TIED: &str = "
+min(value) OVER (PARTITION BY <key> ORDER BY observed_at DESC NULLS LAST)
+<> max(value) OVER (PARTITION BY <key> ORDER BY observed_at DESC NULLS LAST)";
 /// The key of the row in `<name>_memory` that puts all people into a cooldown.
 const EVERYBODY: &str = "'00000000-0000-0000-0000-000000000000'::uuid";
+/// True for the rows of `<name>_memory` that belong to one person. The three lowest keys are
+/// [`EVERYBODY`] and those of `cooldown::CooldownCause`.
+const IS_PERSONAL: &str = "person > '00000000-0000-0000-0000-000000000002'";
 /// Counts all people by their bucket at the last refresh, as rows to be summed. To read few people,
 /// it starts from the published histograms, adds the people without a block, and moves those whose
 /// bucket differs from the published one (`released`).
 const PRESENT: &str = "
 SELECT dimensions, bucket, count FROM <groups> CROSS JOIN unnest(buckets, counts) AS bin (bucket, count)
-UNION ALL <unpublished>";
-/// The rows that [`PRESENT`] adds to the published histograms.
-const UNPUBLISHED: &str = "
-SELECT dimensions, bucket, 1::bigint FROM <people> WHERE block IS NULL
+UNION ALL SELECT dimensions, bucket, 1::bigint FROM <people> WHERE block IS NULL
 UNION ALL SELECT dimensions, unnest(ARRAY[bucket, released]), unnest(ARRAY[1, -1]) FROM <people> WHERE bucket <> released";
 
 /// The rows of `<name>_source`, which only requires a consenting row, without the people who also
@@ -213,13 +217,8 @@ impl BenchmarkName {
 
     /// Returns the SQL for a placeholder such as `<hash>`. It can contain further placeholders.
     fn expression(&self, word: &str) -> Option<&'static str> {
-        let choose = |words: &[(&str, &'static str, &'static str)], holds: &dyn Fn() -> bool| {
-            let (_, with, without) = words.iter().find(|(known, ..)| *known == word)?;
-            Some(if holds() { *with } else { *without })
-        };
         Some(match word {
             "present" => PRESENT,
-            "unpublished" => UNPUBLISHED,
             "changed" => "($1 IS NULL OR subject = ANY ($1))",
             "k" => K,
             "hash" => HASH,
@@ -227,8 +226,13 @@ impl BenchmarkName {
             "everybody" => EVERYBODY,
             "latest_first" => LATEST_FIRST,
             "consenting" => self.consenting(),
-            _ => choose(&SERIES_PLACEHOLDERS, &|| self.has_series())
-                .or_else(|| choose(&COLUMNS_SINCE_0_4, &|| self.layout() >= Layout::V0_4))?,
+            "is_tied" => IS_TIED,
+            "is_personal" => IS_PERSONAL,
+            _ => {
+                let mut words = SERIES_PLACEHOLDERS.into_iter();
+                let (_, with, without) = words.find(|(known, ..)| *known == word)?;
+                if self.has_series() { with } else { without }
+            }
         })
     }
 
@@ -325,10 +329,6 @@ impl BenchmarkName {
         views
             .filter_map(comparisons::in_view)
             .find(|one| one.has_lost_operator)
-    }
-
-    pub fn layout(&self) -> Layout {
-        Layout::of(|suffix, column| self.has_column(suffix, column))
     }
 
     pub fn has_series(&self) -> bool {

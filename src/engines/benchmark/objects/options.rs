@@ -2,8 +2,10 @@
 
 use super::name::BenchmarkName;
 use crate::attachment::options::{self, OptionDefinition};
+use crate::engines::benchmark::arithmetic::margin::DEFAULT_MAX_ERROR;
 
-pub const DEFAULT_MAX_ERROR: f64 = 0.05;
+/// With a finer tolerance, the rows that vanish would reveal small changes of one person's value.
+const LEAST_MAX_ERROR: f64 = 0.05;
 
 pub const UNANIMOUS: &str = "unanimous";
 
@@ -12,8 +14,8 @@ pub const SHOW: &str = "show";
 pub const MIN_COVERAGE: OptionDefinition = OptionDefinition {
     name: "min_coverage",
     accepts: "a number from 0 to 1",
-    default: Some("0"),
-    description: "Suppresses the statistics that include a smaller share of their group. This improves accuracy, not privacy.",
+    default: Some("0.75"),
+    description: "Hides the statistics that include a smaller share of their group. This improves accuracy, not privacy.",
     applies: |view| BenchmarkName::of_view(view).is_some(),
     parse: |value| {
         let share = value.trim().parse::<f64>().ok();
@@ -26,9 +28,9 @@ pub const MIN_COVERAGE: OptionDefinition = OptionDefinition {
 pub const MAX_ERROR: OptionDefinition = OptionDefinition {
     name: "max_error",
     accepts: "a number above 0, such as 0.1 for 10 %",
-    default: Some("0.05"),
-    description: "The relative difference between a published total and the true average that is accepted without a warning. \
-                  It changes no published number.",
+    default: Some("0.1"),
+    description: "Hides a row whose margin of error exceeds this share of its average, and five rounding steps. \
+                  Smaller values than 0.05 count as 0.05.",
     applies: |view| BenchmarkName::of_view(view).is_some(),
     parse: |value| {
         let share = value.trim().parse::<f64>().ok()?;
@@ -53,7 +55,7 @@ pub fn min_coverage(name: &BenchmarkName) -> f64 {
 
 pub fn max_error(name: &BenchmarkName) -> f64 {
     let share = value(name, &MAX_ERROR).and_then(|value| value.parse().ok());
-    share.unwrap_or(DEFAULT_MAX_ERROR)
+    share.unwrap_or(DEFAULT_MAX_ERROR).max(LEAST_MAX_ERROR)
 }
 
 fn value(name: &BenchmarkName, option: &OptionDefinition) -> Option<String> {

@@ -8,18 +8,15 @@
 //! members of a suppressed block are excluded for a *cooldown* of 30 days. Each *series*, such as a
 //! survey question, has separate statistics.
 
-use super::layout::{Layout, UPDATE_DATES_WITHOUT_REVIEW};
-use super::name::BenchmarkName;
-
 /// Locks the benchmark for a refresh, or returns no row if another session has locked it. Returns
-/// the number of dimensions, and whether: it has a `watch` and was refreshed before, `min_k`
+/// the number of dimensions, and whether: it has a `watch` and a refresh has filled its columns, `min_k`
 /// exceeds the benchmark's k, everybody is in a cooldown, the monthly regrouping is due, and this
 /// is the day's first refresh.
 pub const LOCK: &str = "
-SELECT cardinality(dimensions), is_watched AND refreshed_at IS NOT NULL, <k> > k,
-       EXISTS (SELECT FROM <memory> WHERE person = <everybody>), refreshed_at + <deal_in> <= now(),
+SELECT cardinality(dimensions), is_watched AND refreshed_at IS NOT NULL AND NOT to_jsonb(own) @> '{\"exclusions\": null}', <k> > k,
+       EXISTS (SELECT FROM <memory> WHERE person = <everybody>), refreshed_at + deal_in <= now(),
        refreshed_at < current_date
-FROM <benchmark> WHERE one FOR UPDATE SKIP LOCKED";
+FROM <benchmark> AS own WHERE one FOR UPDATE SKIP LOCKED";
 
 /// Waits for a running refresh, and prevents others until the transaction ends. Under REPEATABLE
 /// READ, it fails if a refresh has committed since the snapshot.
@@ -41,24 +38,26 @@ UNION SELECT subject, NULL, subject IS NULL AND kept = '{}' FROM withdrawn
 UNION ALL SELECT NULL, block, false FROM hidden";
 
 /// Copies the latest value of the people $1 from the source to `<people>`, and updates the numbers
-/// of people in `<groups>`. A person who left the source gets the value NULL. $2 has those of $1 that
+/// of people in `<groups>`. A person who left the source, or is *tied* because several rows with
+/// the latest time have different values, gets the value NULL. $2 has those of $1 that
 /// fit the type of the source's ids. Returns these rows:
 ///
-/// - `(person, NULL, false)` if the person left, or has other dimension values now;
-/// - `(NULL, block, false)` for each block with one of the people $1;
-/// - `(person, NULL, true)` if the person is ambiguous: the source has them in several groups, or
-///   in several rows with the latest time.
+/// - `(person, NULL, NULL)` if the person left, or has other dimension values now;
+/// - `(NULL, block, NULL)` for each block with one of the people $1;
+/// - `(person, NULL, is_tied)` if the person is ambiguous: the source has them in several groups,
+///   or in several rows with the latest time.
 ///
 /// The INSERT excludes unchanged people, because ON CONFLICT would lock their rows even without
 /// updating them, and each lock writes a WAL record.
 pub const READ: &str = "
-WITH latest AS MATERIALIZED (
-    SELECT DISTINCT ON (<key>) <key>, value, bucket, dimensions COLLATE \"C\",
+WITH chosen AS MATERIALIZED (
+    SELECT DISTINCT ON (<key>) <key>, value, bucket, dimensions COLLATE \"C\", <is_tied> AS is_tied,
            min(dimensions COLLATE \"C\") OVER own <> max(dimensions COLLATE \"C\") OVER own
            OR count(*) OVER own > 1 AND nth_value(observed_at, 2) OVER own IS NOT DISTINCT FROM observed_at AS is_ambiguous
     FROM <consenting> AS source WHERE $1 IS NULL OR cardinality($1) > 0 AND subject = ANY ($2::<list>)
     WINDOW own AS (PARTITION BY <key> ORDER BY <latest_first> ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING)
     ORDER BY <key>, <latest_first>),
+latest AS NOT MATERIALIZED (SELECT * FROM chosen WHERE NOT is_tied),
 former AS MATERIALIZED (SELECT <key>, dimensions, value, bucket, block FROM <people> WHERE <changed>),
 counted AS (
     INSERT INTO <groups> AS old (dimensions, people)
@@ -73,9 +72,9 @@ stored AS (
     INSERT INTO <people> (<key>, dimensions, value, bucket)
     SELECT <key>, dimensions, value, bucket FROM latest EXCEPT SELECT <key>, dimensions, value, bucket FROM former ORDER BY <key>
     ON CONFLICT (<key>) DO UPDATE SET (dimensions, value, bucket) = (excluded.dimensions, excluded.value, excluded.bucket))
-SELECT subject, NULL::integer, false FROM (SELECT subject, dimensions FROM former EXCEPT SELECT subject, dimensions FROM latest) AS moved
-UNION ALL SELECT NULL, block, false FROM former WHERE block IS NOT NULL GROUP BY block
-UNION ALL SELECT subject, NULL, true FROM latest WHERE is_ambiguous GROUP BY subject";
+SELECT subject, NULL::integer, NULL::boolean FROM (SELECT subject, dimensions FROM former EXCEPT SELECT subject, dimensions FROM latest) AS moved
+UNION ALL SELECT NULL, block, NULL FROM former WHERE block IS NOT NULL GROUP BY block
+UNION ALL SELECT subject, NULL, bool_or(is_tied) FROM chosen WHERE is_ambiguous GROUP BY subject";
 
 /// Sets `is_ambiguous` for the people $2, who have several groups or several latest rows in the
 /// source, and clears it for the others in $1. Updates the benchmark's count of ambiguous people.
@@ -181,20 +180,10 @@ UPDATE <benchmark> SET refreshed_at = now() WHERE one";
 ///
 /// Also advances `reviewed_at`, which schedules the daily check for outdated blocks, by whole days.
 /// A new label gets its time of day from its hash, which spreads the checks over the day.
-const UPDATE_DATES: &str = "
+pub const UPDATE_DATES: &str = "
 UPDATE <groups> SET reviewed_at = date_bin('1 day', greatest(now(), reviewed_at),
                                            coalesce(reviewed_at, now() - abs(hashtext(dimensions::text) % 86400) * interval '1 s')),
     released_at = least(
     (SELECT min(released_at) FROM <blocks> WHERE label = dimensions AND released_at >= coalesce(renewed_at - <cooldown>, '-infinity')),
     CASE WHEN (SELECT min(released_at) FROM <blocks> WHERE label = dimensions) < renewed_at THEN renewed_at END)
 WHERE buckets <> '{}' AND (released_at IS NULL OR reviewed_at IS NULL OR reviewed_at <= now() - interval '1 day')";
-
-/// Returns the statement that sets `released_at` for the labels whose blocks have changed. Tables
-/// of release 0.2.0 need a variant without `reviewed_at` and `renewed_at`.
-pub fn update_dates(name: &BenchmarkName) -> &'static str {
-    if name.layout() >= Layout::V0_3 {
-        UPDATE_DATES
-    } else {
-        UPDATE_DATES_WITHOUT_REVIEW
-    }
-}

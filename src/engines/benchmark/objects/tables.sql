@@ -17,7 +17,9 @@ CREATE TABLE <benchmark> (
     -- The monthly regrouping is due this long after refreshed_at. If NULL, the next refresh
     -- regroups and reads the whole source.
     deal_in interval,
-    ambiguous_people bigint NOT NULL DEFAULT 0);
+    ambiguous_people bigint NOT NULL DEFAULT 0,
+    -- Counts the people whose latest value the last refresh could not use. See exclusions.rs.
+    exclusions jsonb);
 COMMENT ON TABLE <benchmark> IS
     'Benchmark: its definition. Values are rounded to multiples of step, or to two digits if it is NULL. A refresh locks the row.';
 
@@ -70,7 +72,10 @@ CREATE TABLE <groups> (
     depth integer,
     -- The label's last assignment failed, and no older block was suppressed yet to supply more
     -- people.
-    has_failed_deal boolean);
+    has_failed_deal boolean,
+    -- The histogram of abs(bucket - released) over the changed members of the label's blocks.
+    drifts float8[],
+    drift_counts bigint[]);
 COMMENT ON TABLE <groups> IS
     'Benchmark: for each combination of dimensions its people, and the histogram and the sum of the blocks with this label.';
 

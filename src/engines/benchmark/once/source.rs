@@ -4,8 +4,8 @@
 
 use super::partition::Respondent;
 use crate::engines::benchmark::arithmetic::labels::Label;
-use crate::engines::benchmark::arithmetic::statistics::round_finely;
-use crate::engines::benchmark::setup::measure::{self, Measure};
+use crate::engines::benchmark::arithmetic::statistics::{WIDEST_RANGE, round_finely};
+use crate::engines::benchmark::setup::measure::Measure;
 use crate::engines::benchmark::setup::series;
 use crate::engines::benchmark::setup::source::SourceColumns;
 use crate::error::{self, benchmark as errors};
@@ -145,7 +145,7 @@ impl AnswerReader<'_> {
         self.rows.sort_unstable_by_key(|(series, _)| *series);
         let mut previous = None;
         for (series, person) in self.rows.drain(..) {
-            let (minimum, maximum) = self.measure.range.unwrap_or(measure::WIDEST_RANGE);
+            let (minimum, maximum) = self.measure.range.unwrap_or(WIDEST_RANGE);
             if !(minimum..=maximum).contains(&person.value) {
                 error::raise(errors::values_outside_range(minimum, maximum));
             }

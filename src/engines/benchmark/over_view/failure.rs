@@ -1,7 +1,6 @@
 //! Keeps an error in a benchmark's view, such as a failed cast of one person's answer, from failing
 //! the application's writes. While the view cannot be read, nobody can tell who has withdrawn. So
 //! all statistics are hidden until a refresh succeeds, which starts no cooldown by itself.
-//! `maintain()` hides any other benchmark in the same way, after a day of failed refreshes.
 //!
 //! The state is a row of `<name>_withdrawn` whose `subject` is NULL, which hides everything, and
 //! whose `kept` is NaN, which distinguishes it from the row of a TRUNCATE.
@@ -43,13 +42,10 @@ pub fn run_refresh(name: &BenchmarkName, refresh: impl FnOnce()) -> bool {
     let Err(reason) = attempt_unless_locked(refresh) else {
         return true;
     };
-    hide_after_refresh(name, &reason);
-    false
-}
 
-pub fn hide_after_refresh(name: &BenchmarkName, reason: &str) {
     // Replace the earlier rows, so that they do not accumulate while the source is broken.
     query::execute(&name.sql(&format!("DELETE {FAILURES}")), &[]);
     hide_benchmark(name);
-    errors::failed_refresh(&name.view(), reason).report(PgLogLevel::WARNING);
+    errors::failed_refresh(&name.view(), &reason).report(PgLogLevel::WARNING);
+    false
 }

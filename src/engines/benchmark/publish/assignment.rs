@@ -7,7 +7,6 @@
 
 use super::blocks::{Blocks, Series};
 use crate::engines::benchmark::arithmetic::distribution::{self, BucketedValue};
-use crate::engines::benchmark::objects::layout::Layout;
 use crate::engines::benchmark::objects::person_id::PersonId;
 use crate::pg::direct::bulk_insert::insert_all;
 use crate::pg::query::Record;
@@ -91,7 +90,7 @@ impl<'a> BlockAssigner<'a> {
             people[*one].tried = has_failed.then_some(people[*one].value.bucket);
         }
 
-        if (has_failed || were_tried) && self.blocks.name.layout() >= Layout::V0_4 {
+        if has_failed || were_tried {
             let subjects = indexes.iter().map(|one| &people[*one].subject);
             let subjects = self.blocks.id_type.array(Some(subjects));
             let arguments = [label.as_bytes().into(), subjects, has_failed.into()];

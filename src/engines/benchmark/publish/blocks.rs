@@ -7,9 +7,12 @@
 //! of all people have. Each *series*, such as a survey question, has separate statistics. The
 //! *range* is the benchmark's optional `minimum` and `maximum`.
 
+use super::drift;
 use crate::engines::benchmark::arithmetic::distribution::{self, BucketedValue};
+use crate::engines::benchmark::arithmetic::statistics::is_scale;
 use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::objects::person_id::IdType;
+use crate::engines::benchmark::objects::range;
 use crate::engines::benchmark::objects::statements as sql;
 use crate::pg::query::Record;
 use pgrx::datum::DatumWithOid;
@@ -28,6 +31,9 @@ pub struct Blocks<'a> {
     pub k: i64,
     /// Values are rounded to multiples of this. `None` if the benchmark has no range.
     pub step: Option<f64>,
+    /// The range spans at most 100. A block may then be published even if one or two values make
+    /// up nearly all of its sum.
+    pub is_scale: bool,
     shows_unanimous: bool,
     /// The usual answer of each series that has one. It is computed on first use, because most
     /// refreshes never need it.
@@ -46,22 +52,17 @@ impl Blocks<'_> {
             id_type: name.id_type(),
             k,
             step,
+            is_scale: step.is_some() && is_scale(range::of(name)),
             shows_unanimous,
             usual: OnceCell::new(),
         })
     }
 
-    /// Checks whether the benchmark has a `minimum` and a `maximum`. A block may then be published
-    /// even if one or two values make up nearly all of its sum.
-    pub fn is_bounded(&self) -> bool {
-        self.step.is_some()
-    }
-
     /// Checks whether a block with these values is safe to publish. It is not if nearly all share
-    /// an unusual bucket while the option `unanimous` is `hide`, or if the benchmark has no range
-    /// and one or two values dominate the sum.
+    /// an unusual bucket while the option `unanimous` is `hide`, or if one or two values dominate
+    /// the sum and the range is not that of a scale.
     pub fn is_fit(&self, series: &Series, values: &[BucketedValue]) -> bool {
-        (self.is_bounded() || distribution::is_balanced(values.iter().map(|value| value.exact)))
+        (self.is_scale || distribution::is_balanced(values.iter().map(|value| value.exact)))
             && !self.are_too_equal(series, values)
     }
 
@@ -77,11 +78,13 @@ impl Blocks<'_> {
     }
 
     pub fn suppress(&self, blocks: Vec<i32>) {
+        drift::subtract_blocks(self.name, &blocks);
         self.publish(&blocks, -1);
         self.change(sql::SUPPRESS, &blocks);
     }
 
     pub fn renew(&self, blocks: Vec<i32>) {
+        drift::subtract_blocks(self.name, &blocks);
         self.publish(&blocks, -1);
         self.change(sql::RENEW, &blocks);
         self.publish(&blocks, 1);

@@ -7,26 +7,18 @@
 //! people who swap their values change the sum. The hashes have a new random key for each check.
 
 use super::blocks::Blocks;
-use super::scan::{self, OutsideRange};
-use crate::engines::benchmark::objects::anonymous;
 use crate::engines::benchmark::objects::name::{BenchmarkName, fill_placeholder};
 use crate::engines::benchmark::objects::person_id::{IdType, PersonId};
-use crate::pg::query::{self, Record};
-use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use crate::engines::benchmark::objects::{anonymous, range};
+use crate::pg::query;
 use std::hash::{BuildHasher, RandomState};
 
-/// Returns whether both sides agree without the people $1, and whether a value is outside the
-/// range. Both sides must have one snapshot, and so be in one statement.
+/// Returns whether both sides agree without the people $1. Both must have one snapshot, and so be
+/// in one statement. They differ if anybody else has a value outside the range.
 const AGREES: &str = "
-SELECT sum(people) FILTER (WHERE NOT is_outside) = 0 AND coalesce(sum(hashes) FILTER (WHERE NOT is_outside), 0) = 0, bool_or(is_outside)
-FROM (<of_source>
-      UNION ALL SELECT false, -count(*), -sum(<row_hash>) FROM <people> WHERE <subject> <> ALL ($1)) AS side (is_outside, people, hashes)";
-
-const OF_SOURCE: &str = "
-SELECT false, count(*), sum(<row_hash>) FROM <consenting> AS source WHERE <subject> <> ALL ($1)";
-
-const OF_SOURCE_WITH_RANGE: &str = "
-SELECT is_outside, count(*), sum(<row_hash>) FROM <consenting> AS source WHERE <subject> <> ALL ($1) OR is_outside GROUP BY 1";
+SELECT sum(people) = 0 AND coalesce(sum(hashes), 0) = 0 FROM (
+    SELECT count(*), sum(<row_hash>) FROM <consenting> AS source WHERE <subject> <> ALL ($1)
+    UNION ALL SELECT -count(*), -sum(<row_hash>) FROM <people> WHERE <subject> <> ALL ($1)) AS side (people, hashes)";
 
 /// Hashes a person's dimensions, id and value in that order, with each hash as the seed of the
 /// next. `hash_array_extended` ignores its seed if the array is empty or has only NULLs, so in a
@@ -45,30 +37,19 @@ fn has_row_per_person(name: &BenchmarkName) -> bool {
     consent.is_some_and(|consent| name.person_row(&consent).is_some())
 }
 
-/// If only the `reported` people can differ from `<name>_people`, returns whether the source may
-/// have values outside the range. Returns `None` if the rows must be compared.
-pub fn confirm(blocks: &Blocks, reported: &[PersonId]) -> Option<OutsideRange> {
+/// Returns true if only the `reported` people can differ from `<name>_people`, and false if the
+/// rows must be compared.
+pub fn confirm(blocks: &Blocks, reported: &[PersonId]) -> bool {
     let name = blocks.name;
     let is_few = || query::is_true(&name.sql(IS_FEW), &[(reported.len() as i64).into()]);
     if !has_row_per_person(name) || !is_few() {
-        return None;
+        return false;
     }
 
     // SQL's random() would shift the sequence from which `setseed()` reproduces the blocks.
     let key = RandomState::new().hash_one(()) as i64;
     let arguments = [blocks.id_type.array(Some(reported)), key.into()];
-    let statement = statement(blocks);
-    let mut outside = None;
-    let read = |row: &Record| {
-        outside = match (row.value(1), row.value(2)) {
-            (false, _) => None,
-            (true, false) => Some(OutsideRange::Absent),
-            (true, true) => Some(OutsideRange::Possible),
-        };
-    };
-    // A value outside the range, such as 1e400, can fail the query. The comparison handles that.
-    attempt_unless_locked(|| query::for_each(&statement, &arguments, read)).ok()?;
-    outside
+    query::is_true(&statement(blocks), &arguments)
 }
 
 fn statement(blocks: &Blocks) -> String {
@@ -85,15 +66,9 @@ fn statement(blocks: &Blocks) -> String {
             "hashtextextended(subject COLLATE \"C\", <seed>)",
         ),
     };
-    let of_source = if blocks.is_bounded() {
-        OF_SOURCE_WITH_RANGE
-    } else {
-        OF_SOURCE
-    };
 
     let mut statement = AGREES.to_owned();
     for (placeholder, sql) in [
-        ("of_source", of_source),
         ("row_hash", ROW_HASH),
         ("id_hash", id_hash),
         ("seed", SEED),
@@ -102,8 +77,8 @@ fn statement(blocks: &Blocks) -> String {
         statement = fill_placeholder(&statement, placeholder, sql);
     }
     let statement = anonymous::exclude(blocks.name, &statement);
-    if blocks.is_bounded() {
-        scan::with_any_value(blocks.name, &statement)
+    if blocks.step.is_some() {
+        range::with_any_value(blocks.name, &statement)
     } else {
         blocks.name.sql(&statement)
     }

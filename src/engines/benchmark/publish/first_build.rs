@@ -9,14 +9,12 @@ use super::assignment::{BLOCK_COLUMNS, BlockAssigner, Candidate, array, block_ro
 use super::blocks::Blocks;
 use super::scan::SourceScan;
 use crate::engines::benchmark::arithmetic::distribution::{self, BucketedValue};
-use crate::engines::benchmark::arithmetic::statistics::Histogram;
-use crate::engines::benchmark::objects::person_id::PersonId;
 use crate::engines::benchmark::setup::views;
 use crate::pg::direct::bulk_insert;
 use crate::pg::limited::in_scratch_memory;
 use crate::pg::query;
 use crate::pg::rows::typed_datum;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 /// Limits the memory of the array in which values are passed to SQL for rounding.
 const VALUES_PER_QUERY: usize = 10_000;
@@ -43,18 +41,13 @@ const PERSON_COLUMNS: &[&str; 6] = &[
 /// A combination as an array literal, such as `{Oslo,nurse}`, with the people who have it.
 type CombinationPeople = (String, Vec<Candidate>);
 
-pub struct Filled {
-    /// The people who have several source rows with their latest time.
-    pub tied: Vec<PersonId>,
-    /// The exact values of all people.
-    pub values: Histogram,
-}
-
-/// Fills a benchmark that has no series, no people and no cooldowns. Returns `None`, and writes
-/// nothing, if a person's rows have different combinations.
-pub fn fill(blocks: &Blocks, scan: SourceScan) -> Option<Filled> {
-    let values = count_values(&scan);
-    let (mut combinations, tied) = by_combination(scan, &round_each(blocks, &values))?;
+/// Fills a benchmark that has no series, no people and no cooldowns. Returns false, and writes
+/// nothing, if a person has rows with different combinations, or several rows with the latest time.
+pub fn fill(blocks: &Blocks, scan: SourceScan) -> bool {
+    let buckets = round_each(blocks, &scan);
+    let Some(mut combinations) = by_combination(scan, &buckets) else {
+        return false;
+    };
 
     // Compute the majority's bucket from the scan. `Blocks` would otherwise query the benchmark's
     // tables for it, which are still empty.
@@ -110,31 +103,22 @@ pub fn fill(blocks: &Blocks, scan: SourceScan) -> Option<Filled> {
             ]
         },
     );
-    Some(Filled { tied, values })
-}
-
-fn count_values(scan: &SourceScan) -> Histogram {
-    let mut counts: FxHashMap<u64, i64> = FxHashMap::default();
-    for latest in scan.people.values() {
-        *counts.entry(latest.value.to_bits()).or_default() += 1;
-    }
-    let bins = counts
-        .into_iter()
-        .map(|(bits, people)| (f64::from_bits(bits), people));
-    Histogram::new(bins.collect())
+    true
 }
 
 /// Maps the bits of each distinct value to its bucket. Rounding to significant digits prints and
 /// parses the number, which is too slow to repeat for each person with the same value.
-fn round_each(blocks: &Blocks, values: &Histogram) -> FxHashMap<u64, f64> {
+fn round_each(blocks: &Blocks, scan: &SourceScan) -> FxHashMap<u64, f64> {
     let bucket = views::bucket("value", blocks.step);
     let statement = format!("SELECT value, {bucket} FROM unnest($1) AS value");
-    let bins: Vec<_> = values.bins().collect();
+    let values = scan.people.values().map(|latest| latest.value.to_bits());
+    let distinct: FxHashSet<u64> = values.collect();
+    let distinct: Vec<f64> = distinct.into_iter().map(f64::from_bits).collect();
 
     let mut buckets = FxHashMap::default();
-    for bins in bins.chunks(VALUES_PER_QUERY) {
+    for values in distinct.chunks(VALUES_PER_QUERY) {
         in_scratch_memory(|| {
-            query::for_each(&statement, &[array(bins, |(value, _)| *value)], |row| {
+            query::for_each(&statement, &[array(values, |value| *value)], |row| {
                 buckets.insert(row.value::<f64>(1).to_bits(), row.value(2));
             });
         });
@@ -168,22 +152,18 @@ fn insert_groups(blocks: &Blocks, combinations: &[CombinationPeople]) {
     blocks.name.indexed_rows(FIRST_GROUPS, &arguments, |_| ());
 }
 
-/// Returns each combination with the latest values of its people, and the people who have several
-/// rows with their latest time. Returns `None` if a person's rows have different combinations.
+/// Returns each combination with the latest values of its people. Returns `None` if a person's
+/// rows have different combinations, or several have the latest time.
 fn by_combination(
     scan: SourceScan,
     buckets: &FxHashMap<u64, f64>,
-) -> Option<(Vec<CombinationPeople>, Vec<PersonId>)> {
+) -> Option<Vec<CombinationPeople>> {
     let labels = scan.combinations.into_iter();
     let mut combinations: Vec<CombinationPeople> =
         labels.map(|label| (label, Vec::new())).collect();
-    let mut tied = Vec::new();
     for ((subject, _), latest) in scan.people {
-        if latest.has_several_groups {
+        if latest.has_several_groups || latest.is_tied {
             return None;
-        }
-        if latest.is_tied {
-            tied.push(subject.clone());
         }
         combinations[latest.combination as usize].1.push(Candidate {
             subject,
@@ -198,5 +178,5 @@ fn by_combination(
 
     // The scan's order depends on the query plan. Sort, so that `setseed()` reproduces the blocks.
     combinations.sort_by(|a, b| a.0.cmp(&b.0));
-    Some((combinations, tied))
+    Some(combinations)
 }

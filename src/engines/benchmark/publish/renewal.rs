@@ -13,12 +13,10 @@
 //! those of one label can reach k *jointly*: with k = 5, two Oslo blocks with three and two changed
 //! salaries are renewed together. Each label is *due* for that review once a day.
 //!
-//! Each *series*, such as a survey question, has separate statistics. The *range* is the
-//! benchmark's optional `minimum` and `maximum`.
+//! Each *series*, such as a survey question, has separate statistics.
 
 use super::blocks::{Blocks, Series, buckets, values};
 use crate::engines::benchmark::arithmetic::distribution::{self, BucketedValue};
-use crate::engines::benchmark::objects::layout::{Layout, NONE_DUE};
 use crate::engines::benchmark::objects::name::fill_placeholder;
 use crate::pg::query::Record;
 use std::iter::repeat_n;
@@ -135,18 +133,6 @@ struct Outdated {
     periods: i32,
 }
 
-fn with_due(blocks: &Blocks, statement: &str) -> String {
-    fill_placeholder(
-        statement,
-        "due",
-        if blocks.name.layout() >= Layout::V0_3 {
-            DUE
-        } else {
-            NONE_DUE
-        },
-    )
-}
-
 /// Renews or suppresses the outdated blocks among `touched`, in which a member may have changed,
 /// and among the settled blocks of due labels. Blocks with too few changes stay as they are.
 pub fn renew(blocks: &Blocks, touched: Vec<i32>) {
@@ -161,9 +147,10 @@ pub fn renew(blocks: &Blocks, touched: Vec<i32>) {
         series: row.text(9),
     };
     let arguments = [touched.into(), blocks.k.into()];
-    let outdated = blocks
-        .name
-        .indexed_rows(&with_due(blocks, OUTDATED), &arguments, read);
+    let outdated =
+        blocks
+            .name
+            .indexed_rows(&fill_placeholder(OUTDATED, "due", DUE), &arguments, read);
 
     let mut renewed = Vec::new();
     let mut joint = Vec::new();
@@ -229,12 +216,12 @@ pub fn suppress_undone(blocks: &Blocks, touched: Vec<i32>) {
     }
 }
 
-/// Checks whether the blocks `together` may be renewed. They need k changed members in all. If the
-/// benchmark has no range, no one or two changes may dominate the sum of all changes.
+/// Checks whether the blocks `together` may be renewed. They need k changed members in all. Unless
+/// the values are those of a scale, no one or two changes may dominate the sum of all changes.
 fn may_renew(blocks: &Blocks, together: &[&Outdated]) -> bool {
     let differences = together.iter().flat_map(|one| &one.differences);
     together.iter().map(|one| one.changed).sum::<i64>() >= blocks.k
-        && (blocks.is_bounded() || distribution::is_balanced(differences.copied()))
+        && (blocks.is_scale || distribution::is_balanced(differences.copied()))
 }
 
 /// Helps people who have no block because their values are unfit, such as ten equal answers.
@@ -247,10 +234,8 @@ pub fn free_members_for_unfit(blocks: &Blocks) {
         let numbers = row.value::<Vec<i32>>(4);
         (row.text(1), buckets(row, 2), buckets(row, 3), numbers)
     };
-    let labels =
-        blocks
-            .name
-            .indexed_rows(&with_due(blocks, UNFIT_WAITING), &[blocks.k.into()], read);
+    let query = fill_placeholder(UNFIT_WAITING, "due", DUE);
+    let labels = blocks.name.indexed_rows(&query, &[blocks.k.into()], read);
 
     for (series, waiting, members, numbers) in labels {
         let mut count = 0;

@@ -10,14 +10,12 @@
 //! `minimum` and `maximum`.
 
 use super::blocks::{Blocks, Series};
-use crate::engines::benchmark::objects::anonymous;
-use crate::engines::benchmark::objects::name::{BYTES_PER_PERSON, BenchmarkName, fill_placeholder};
+use crate::engines::benchmark::objects::name::{BYTES_PER_PERSON, fill_placeholder};
 use crate::engines::benchmark::objects::person_id::PersonId;
-use crate::engines::benchmark::setup::views;
+use crate::engines::benchmark::objects::{anonymous, range};
 use crate::pg::context::with_settings;
 use crate::pg::limited::MemoryGrowth;
 use crate::pg::query::{self, Record};
-use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
 use rustc_hash::FxHashMap;
 use std::ffi::CStr;
@@ -34,15 +32,6 @@ const STORED: &str = "SELECT subject, value, dimensions FROM <people>";
 /// hardly for a join with a unique key. A consent view is planned without this setting, which makes
 /// nested loops over its subqueries look cheap.
 const WITHOUT_ROW_COST: (&CStr, &str) = (c"cpu_tuple_cost", "0");
-
-/// Whether the source may have values outside the range. If it has none, the accuracy check after
-/// the refresh need not scan the source for them.
-#[derive(Clone, Copy, Default, PartialEq)]
-pub enum OutsideRange {
-    #[default]
-    Absent,
-    Possible,
-}
 
 /// A row of the source. In [`SourceScan::people`], it has the person's latest time and value.
 #[derive(Clone, Copy)]
@@ -65,44 +54,27 @@ pub struct SourceScan {
     pub people: FxHashMap<PersonKey, Observation>,
     /// Each distinct combination as an array literal, such as `{Oslo,nurse}`.
     pub combinations: Vec<String>,
-    pub outside: OutsideRange,
+    /// The person of each row that is outside the range.
+    pub outside: Vec<PersonId>,
     /// Maps the bytes of a row's `dimensions` array to its index in `combinations` and the number
     /// of its series, so that each distinct array is converted to text only once.
     numbers: FxHashMap<Vec<u8>, (u32, u32)>,
     series: FxHashMap<Series, u32>,
 }
 
-/// Fills the placeholders of a statement that reads `<consenting> AS source`, and makes that include
-/// the rows outside the range, with a column `is_outside`.
-pub fn with_any_value(name: &BenchmarkName, statement: &str) -> String {
-    let from_all = format!("FROM ({}) AS", views::rows_of_any_value(name));
-    name.sql(statement)
-        // This is the constant of `WITHOUT_REFUSALS_IN_ROW`, which lists the source's columns.
-        .replacen("false AS is_outside", "is_outside", 1)
-        .replacen(&name.sql("FROM <source> AS"), &from_all, 1)
-}
-
 impl SourceScan {
     pub fn read(blocks: &Blocks) -> SourceScan {
         let name = blocks.name;
         let query = anonymous::exclude(name, FROM_SOURCE);
-        let inside = name.sql(&fill_placeholder(&query, "is_outside", "NULL"));
+        let query = match blocks.step {
+            Some(_) => {
+                range::with_any_value(name, &fill_placeholder(&query, "is_outside", "is_outside"))
+            }
+            None => name.sql(&fill_placeholder(&query, "is_outside", "NULL")),
+        };
         let has_view = name.consent().is_some_and(|consent| consent.is_view());
         let settings: &[_] = if has_view { &[] } else { &[WITHOUT_ROW_COST] };
-        let run =
-            |query| name.read_many(|| with_settings(settings, || Self::of_query(blocks, query)));
-        if !blocks.is_bounded() {
-            return run(&inside);
-        }
-
-        // Also read the rows outside the range, with a flag. If there are none, the accuracy check
-        // needs no scan of its own. If this query fails, as it does for 1e400, fall back to the
-        // rows within the range, because an excluded value must not stop the refresh.
-        let all = with_any_value(name, &fill_placeholder(&query, "is_outside", "is_outside"));
-        attempt_unless_locked(|| run(&all)).unwrap_or_else(|_| SourceScan {
-            outside: OutsideRange::Possible,
-            ..run(&inside)
-        })
+        name.read_many(|| with_settings(settings, || Self::of_query(blocks, &query)))
     }
 
     fn of_query(blocks: &Blocks, query: &String) -> SourceScan {
@@ -111,7 +83,8 @@ impl SourceScan {
         let mut growth = MemoryGrowth::default();
         query::for_each(query, &[], |row| {
             if row.value(6) {
-                scan.outside = OutsideRange::Possible;
+                growth.add(BYTES_PER_PERSON);
+                scan.outside.extend(blocks.id_type.read(row));
                 return;
             }
 
@@ -155,16 +128,13 @@ impl SourceScan {
         numbers
     }
 
-    /// Drains `batch` into `people`, and keeps each person's latest value. If two rows have the
-    /// same time, the larger value is kept.
+    /// Drains `batch` into `people`, and keeps each person's latest value.
     fn keep_latest(&mut self, batch: &mut Vec<(PersonKey, Observation)>) {
         for (key, new) in batch.drain(..) {
             let compare = |known: &mut Observation| {
                 known.has_several_groups |= known.combination != new.combination;
                 if known.at <= new.at {
                     known.is_tied = known.at == new.at;
-                }
-                if (known.at, known.value) < (new.at, new.value) {
                     known.at = new.at;
                     known.value = new.value;
                 }

@@ -18,12 +18,12 @@ use rustc_hash::FxHashMap;
 use std::collections::BTreeMap;
 
 const WAITING: &str = "
-SELECT subject, value, bucket, <tried>, dimensions, to_json(dimensions) FROM <people> WHERE block IS NULL AND rests_until <= now()";
+SELECT subject, value, bucket, tried, dimensions, to_json(dimensions) FROM <people> WHERE block IS NULL AND rests_until <= now()";
 
 /// Lists each combination or label with the number of people who have it as their combination, the
 /// histogram counts of the blocks that have it as their label, and the depth that it deserves.
 const CENSUS: &str = "
-SELECT to_json(dimensions), people, counts, <depth> FROM <groups> ORDER BY dimensions";
+SELECT to_json(dimensions), people, counts, depth FROM <groups> ORDER BY dimensions";
 
 const STORE_DEPTHS: &str = "
 UPDATE <groups> SET depth = deserved FROM unnest($1, $2) AS found (label, deserved)

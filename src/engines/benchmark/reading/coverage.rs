@@ -5,9 +5,12 @@
 //! members of a suppressed block are excluded for a *cooldown* of 30 days. An assignment to new
 //! blocks *fails* if their values would be too equal, or one or two would dominate.
 
-use super::read::{GroupStatistics, HiddenReason, LabelTexts, PublishedBenchmark, as_reader};
+use super::read::{GroupStatistics, HiddenReason, PublishedBenchmark, as_reader};
+use super::sums::LabelTexts;
 use crate::engines::benchmark::arithmetic::distribution::{self, BucketedValue};
 use crate::engines::benchmark::arithmetic::labels::least_for_total;
+use crate::engines::benchmark::arithmetic::statistics::is_scale;
+use crate::engines::benchmark::objects::range;
 use crate::pg::catalog;
 use crate::pg::query::{self, Record};
 use pgrx::prelude::*;
@@ -28,7 +31,7 @@ SELECT dimensions, people, NULL::date AS day, 0::bigint, NULL::float8[] FROM <gr
 UNION ALL
 SELECT dimensions, 0, CASE WHEN rests_until > now() THEN rests_until::date END AS day, count(*),
        array_agg(tried) FILTER (WHERE tried IS NOT NULL) FROM (
-    SELECT dimensions, CASE WHEN block IS NULL THEN rests_until ELSE now() + <cooldown> END AS rests_until, <tried> AS tried
+    SELECT dimensions, CASE WHEN block IS NULL THEN rests_until ELSE now() + <cooldown> END AS rests_until, tried
     FROM <people> AS one
     WHERE (block IS NULL OR EXISTS (SELECT FROM <withdrawn> WHERE subject IS NULL) OR block IN (TABLE hidden))
       AND ($1 OR CASE WHEN block IS NULL THEN former IS NULL
@@ -38,7 +41,7 @@ GROUP BY dimensions, day ORDER BY day NULLS FIRST";
 /// Returns the columns of [`PEOPLE`] for a benchmark with the option `brackets`. Everybody counts as
 /// waiting, so that a group returns on the day on which k of its people are out of their cooldown.
 const PEOPLE_IN_BRACKETS: &str = "
-SELECT dimensions, count(*), back_at::date AS day, count(*), NULL::float8[] FROM (<people>) AS person
+SELECT dimensions, count(*), back_at::date AS day, count(*), NULL::float8[] FROM (<people>) AS person WHERE bracket IS NOT NULL
 GROUP BY dimensions, day ORDER BY day NULLS FIRST";
 
 const EQUAL_VALUES: &str = "equal values";
@@ -73,7 +76,7 @@ pub fn coverage(name: &str) -> Vec<Coverage> {
     as_reader(name, |benchmark| {
         let k = benchmark.rules.k;
         let is_owner = benchmark.name.is_owned_by(caller);
-        let mut statistics = BTreeMap::from_iter(benchmark.all_statistics(false));
+        let mut statistics = BTreeMap::from_iter(benchmark.all_statistics());
         let groups = groups(&benchmark, is_owner || benchmark.shows_unanimous).into_iter();
 
         let groups = groups.filter_map(|(label, group)| {
@@ -148,12 +151,16 @@ impl CoveredGroup {
         match hidden {
             Some(HiddenReason::Unanimous) => EQUAL_VALUES,
             Some(HiddenReason::LowCoverage) => "below min_coverage",
+            Some(HiddenReason::WideMargin) => "margin of error above max_error",
+            Some(HiddenReason::WideBrackets) => "brackets are too wide",
+            Some(HiddenReason::BeyondEdges) => "values are beyond the edges",
+            Some(HiddenReason::Overdue) => "not refreshed for two days",
             Some(HiddenReason::Withheld) => "this transaction has withdrawn a member",
             None if self.people < k => "too few people",
             None if self.waiting < k => "people are in wider groups",
             None if has_fresh && is_small_total => "too few people for a total",
             None if has_fresh => "waiting for the monthly deal",
-            None if benchmark.rules.step.is_some() => EQUAL_VALUES,
+            None if is_scale(range::of(&benchmark.name)) => EQUAL_VALUES,
             None if benchmark.shows_unanimous
                 || distribution::shared_bucket(&self.tried).is_none() =>
             {
@@ -173,7 +180,7 @@ pub fn shares(name: &str) -> Vec<(JsonB, AnyNumeric)> {
             let share = format!("{}.{}", tenths / 10, tenths % 10).parse().ok()?;
             Some((benchmark.object(&group.label), share))
         };
-        let statistics = benchmark.all_statistics(true).into_iter();
+        let statistics = benchmark.all_statistics().into_iter();
         let statistics = statistics.filter_map(|(_, statistics)| share(statistics.ok()?));
         statistics.collect()
     })

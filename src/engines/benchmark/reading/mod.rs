@@ -1,4 +1,5 @@
-//! Computes what readers see. [`read`] adds up the published values of each group. [`coverage`]
+//! Computes what readers see. [`sums`] adds up the published values of each group, and [`read`]
+//! decides which groups are shown. [`coverage`]
 //! explains missing groups, and [`position`] ranks the caller within a group. [`aggregate`] has the
 //! `k_anonymous_*` aggregates, which work without a benchmark. [`states`] counts people for the
 //! owner.
@@ -8,3 +9,4 @@ pub mod coverage;
 pub mod position;
 pub mod read;
 pub mod states;
+pub mod sums;

@@ -3,8 +3,12 @@
 //! It compares the member's *current* rounded value (`bucket`, as of the last refresh) with the
 //! published quartiles. These lag behind, because they use each person's *published* value
 //! (`released`), which is replaced only when at least k people have changed.
+//!
+//! With the option `brackets`, it compares the exact value with quartiles that are interpolated
+//! within the brackets.
 
-use super::read::{GroupStatistics, LabelTexts, as_reader};
+use super::read::{GroupStatistics, as_reader};
+use super::sums::LabelTexts;
 use crate::engines::benchmark::arithmetic::statistics::round;
 use crate::pg::query::Record;
 use pgrx::JsonB;
@@ -18,6 +22,9 @@ const PERSON: &str = "
 SELECT dimensions, bucket, released FROM <people> AS person WHERE subject = $1 AND NOT EXISTS (
     SELECT FROM <withdrawn> AS withdrawn WHERE (withdrawn.subject = $1 OR withdrawn.subject IS NULL)
        AND (to_jsonb(withdrawn) -> 'present' -> dimensions[<series>] -> 'dimensions') IS DISTINCT FROM to_jsonb(dimensions))";
+
+const PERSON_IN_BRACKETS: &str = "
+SELECT dimensions, exact::float8 FROM (<people>) AS person WHERE subject = $3 AND bracket IS NOT NULL";
 
 /// Counts the people whose current value differs from the published one.
 const OUTDATED: &str = "
@@ -51,9 +58,9 @@ impl Standing {
 /// Returns the top quarter for a value above p75, and the bottom quarter for one below p25. A value
 /// that equals the quartile is in neither, because most of a group can have that value.
 fn quarter(group: &GroupStatistics, value: f64) -> Option<&'static str> {
-    match group.values {
-        [.., Some(p75), _] if value > p75 => Some("top quarter"),
-        [_, _, Some(p25), ..] if value < p25 => Some("bottom quarter"),
+    match group.quartiles {
+        [_, Some(p75)] if value > p75 => Some("top quarter"),
+        [Some(p25), _] if value < p25 => Some("bottom quarter"),
         _ => None,
     }
 }
@@ -76,9 +83,20 @@ fn half(group: &GroupStatistics, value: f64) -> &'static str {
 pub fn position(name: &str) -> Vec<(JsonB, &'static str)> {
     as_reader(name, |benchmark| {
         let read = |row: &Record| Standing::read(row, benchmark.rules.step);
-        let id_type = benchmark.name.id_type();
-        let caller = id_type.one(id_type.caller().as_ref());
-        let standings = benchmark.name.rows(PERSON, &[caller], read);
+        let mut standings = Vec::new();
+        if let Some(brackets) = benchmark.brackets() {
+            brackets.for_each(PERSON_IN_BRACKETS, |row| {
+                standings.push(Some(Standing {
+                    label: row.value(1),
+                    current: row.value(2),
+                    released: Some(row.value(2)),
+                }));
+            });
+        } else {
+            let id_type = benchmark.name.id_type();
+            let caller = id_type.one(id_type.caller().as_ref());
+            standings = benchmark.name.rows(PERSON, &[caller], read);
+        }
 
         let mut own = BTreeMap::new();
         for standing in standings.iter().flatten() {

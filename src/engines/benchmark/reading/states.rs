@@ -13,7 +13,8 @@ UNION ALL
 SELECT CASE WHEN rests_until > now() THEN 'in cooldown' WHEN tried IS NOT NULL THEN 'equal or dominant values' ELSE 'waiting' END, count(*)
 FROM <people> WHERE block IS NULL GROUP BY 1";
 
-const OF_BRACKETS: &str = "SELECT state, count(*) FROM (<people>) AS person GROUP BY 1";
+const OF_BRACKETS: &str =
+    "SELECT state, count(*) FROM (<people>) AS person WHERE bracket IS NOT NULL GROUP BY 1";
 
 /// Returns the states, such as `included`, and the number of people in each.
 pub fn count(name: &BenchmarkName) -> (Vec<String>, Vec<i64>) {

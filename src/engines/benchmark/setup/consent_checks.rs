@@ -85,7 +85,7 @@ fn sequence_column(table: Oid) -> Option<String> {
     Some(key.or(only_time)?.name)
 }
 
-/// Returns a warning if the consent view reads people's ids in a table that `watch` omits, where no
+/// Returns an error if the consent view reads people's ids in a table that `watch` omits, where no
 /// trigger would see a withdrawal. An id column is recognized by a foreign key to a watched id
 /// column, or by the name `user_id` or `userId`.
 pub fn unwatched_table(name: &BenchmarkName, consent: &ConsentRelation) -> Option<ErrorReport> {

@@ -1,15 +1,11 @@
 //! Checks the arguments and types that the calls which create or publish a benchmark have in common.
 
 use crate::engines::benchmark::arithmetic::labels::MOST_DIMENSIONS;
-use crate::engines::benchmark::arithmetic::statistics;
+use crate::engines::benchmark::arithmetic::statistics::{self, WIDEST_RANGE};
 use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::{self, types::PgType};
 use crate::settings;
 use pgrx::pg_sys::{BOOLOID, FLOAT8OID, INT2OID, INT4OID, INT8OID, Oid};
-
-/// The limits for values if the user gives no `minimum` and `maximum`. Sums of larger values could
-/// overflow.
-pub const WIDEST_RANGE: (f64, f64) = (-1e30, 1e30);
 
 pub struct Grouping {
     pub dimensions: Vec<String>,

@@ -6,14 +6,75 @@ use crate::engines::benchmark::brackets::existing;
 use crate::engines::benchmark::objects::name::{BenchmarkName, SOURCE};
 use crate::engines::benchmark::objects::triggers;
 use crate::error;
-use crate::pg::catalog::{self, columns, defaults, lookup};
+use crate::pg::catalog::{self, columns, defaults, lookup, types::PgType};
 use crate::pg::trees::column_origin::{self, ColumnOrigin};
-use pgrx::PgLogLevel;
-use pgrx::pg_sys::{JSONBOID, JSONOID, Oid, panic::ErrorReport};
+use pgrx::pg_sys::{JSONBOID, JSONOID, Oid};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Maps the qualified name of each benchmark or bracket view to the table columns of its value.
-struct PublishedColumns(BTreeMap<String, BTreeSet<ColumnOrigin>>);
+/// The columns from which a benchmark or a bracket view computes its value.
+#[derive(Default)]
+pub struct ValueColumns {
+    pub all: BTreeSet<ColumnOrigin>,
+    /// Those that have a numeric type. The others are often conditions, as `is_active` is in
+    /// `CASE WHEN is_active THEN salary END`.
+    pub numbers: BTreeSet<ColumnOrigin>,
+}
+
+impl ValueColumns {
+    pub fn of_benchmark(name: &BenchmarkName) -> Option<ValueColumns> {
+        let source = name.oid(SOURCE)?;
+        let value = lookup::column_number(source, "value")?;
+        Some(ValueColumns::of(source, value))
+    }
+
+    pub fn of_bracket_view(view: Oid) -> Option<ValueColumns> {
+        // Find `average` by its position, because the owner may have renamed it.
+        let average = columns::all(view).into_iter().nth_back(1)?;
+        Some(ValueColumns::of(view, average.number))
+    }
+
+    /// Adds the inputs of generated columns, such as `salary` for `yearly_salary`. JSON inputs are
+    /// skipped, because one JSON column usually contains the answers to several questions. The
+    /// column of a partition counts as that of its partitioned table.
+    fn of(view: Oid, number: i16) -> ValueColumns {
+        let mut found = ValueColumns::default();
+        for (table, number) in column_origin::with_computed(view, number) {
+            let name = lookup::column_name(table.into(), number);
+            let table = lookup::ancestors(table.into())
+                .pop()
+                .unwrap_or(table.into());
+            let all = columns::all(table);
+            let Some(column) = all.iter().find(|one| Some(&one.name) == name.as_ref()) else {
+                continue;
+            };
+
+            let inputs = defaults::inputs(table, column);
+            let inputs = all.iter().filter(|one| {
+                inputs.contains(&one.name) && ![JSONOID, JSONBOID].contains(&one.type_oid)
+            });
+            for one in inputs.chain([column]) {
+                found.all.insert((table.to_u32(), one.number));
+                if PgType::of(one.type_oid).category == b'N' {
+                    found.numbers.insert((table.to_u32(), one.number));
+                }
+            }
+        }
+        found
+    }
+
+    pub fn tables(&self) -> Vec<Oid> {
+        self.all.iter().map(|(table, _)| (*table).into()).collect()
+    }
+
+    /// Checks whether both share a numeric column, or one has all columns of the other.
+    fn overlaps(&self, other: &ValueColumns) -> bool {
+        let contains = self.all.is_subset(&other.all) || other.all.is_subset(&self.all);
+        !self.numbers.is_disjoint(&other.numbers) || contains && !self.all.is_disjoint(&other.all)
+    }
+}
+
+/// Maps the qualified name of each benchmark or bracket view to the columns of its value.
+struct PublishedColumns(BTreeMap<String, ValueColumns>);
 
 /// Returns the findings of `status()`, for each owner whose privileges the caller has.
 pub fn findings() -> Vec<Finding> {
@@ -28,40 +89,41 @@ pub fn findings() -> Vec<Finding> {
 
     guard::each(owners, |owner| {
         let published = PublishedColumns::of(owner.into(), &benchmarks, &views);
-        let finding = |name: &String| {
-            let (others, report) = published.overlap(name)?;
-            let finding = Finding::warning(name, report.message()).with_value(others);
-            Some(finding.with_fixes(report.hint().map(Fix::advice)))
-        };
-        published.0.keys().filter_map(finding).collect::<Vec<_>>()
+        let mut findings = Vec::new();
+        for (name, columns) in &published.0 {
+            let mut others = published.overlapping(columns);
+            others.retain(|other| other != name);
+            if !others.is_empty() {
+                let report = error::benchmark::same_column(name, &others.join(", "));
+                let finding = Finding::warning(name, report.message());
+                let finding = finding.with_value(others.len() as i64);
+                findings.push(finding.with_fixes(report.hint().map(Fix::advice)));
+            }
+        }
+        findings
     })
 }
 
-/// Compares a new benchmark with the bracket views, and with the other benchmarks that have
-/// triggers on one of the `watched` tables.
-pub fn warn_of_benchmark(name: &BenchmarkName, watched: impl Iterator<Item = Oid>) {
-    let benchmarks: Vec<_> = watched.flat_map(triggers::benchmarks_of).collect();
-    let origins = value_origins(name).into_iter().flatten();
-    let tables: Vec<_> = origins.map(|(table, _)| table.into()).collect();
-    warn(name, &benchmarks, &existing::views(Some(&tables)));
+/// Returns the names of the current user's benchmarks and bracket views that publish the same value
+/// as `columns`.
+pub fn publishers_of(columns: &ValueColumns) -> Vec<String> {
+    let mut tables = columns.tables();
+    tables.extend(tables.clone().into_iter().flat_map(lookup::partitions));
+    let views = existing::views(Some(&tables));
+    PublishedColumns::of(catalog::current_user(), &readers_of(&tables), &views).overlapping(columns)
 }
 
-/// Compares a new bracket view with the benchmarks and bracket views that read its table. Others
-/// are skipped, because finding their columns would wait for locks on unrelated tables.
-pub fn warn_of_bracket_view(name: &BenchmarkName, table: Oid) {
-    let mut benchmarks = triggers::benchmarks();
-    benchmarks.retain(|benchmark| {
-        let inputs = benchmark.consent().map(|consent| consent.source_inputs);
-        inputs.is_some_and(|inputs| inputs.relations().contains(&table))
-    });
-    warn(name, &benchmarks, &existing::views(Some(&[table])));
-}
-
-fn warn(name: &BenchmarkName, benchmarks: &[BenchmarkName], views: &[Table]) {
-    let published = PublishedColumns::of(catalog::current_user(), benchmarks, views);
-    if let Some((_, report)) = published.overlap(&name.view()) {
-        report.report(PgLogLevel::WARNING);
-    }
+/// Returns the benchmarks whose source reads one of the `tables`. Finding the columns of all others
+/// would wait for locks on unrelated tables.
+pub fn readers_of(tables: &[Oid]) -> Vec<BenchmarkName> {
+    let names = BTreeSet::from_iter(triggers::benchmarks()).into_iter();
+    let reads_one = |name: &BenchmarkName| {
+        let read = name
+            .consent()
+            .map(|consent| consent.source_inputs.relations());
+        read.is_some_and(|read| read.iter().any(|table| tables.contains(table)))
+    };
+    names.filter(reads_one).collect()
 }
 
 /// Returns the table columns from which a benchmark computes its value, such as `users.salary`.
@@ -69,24 +131,6 @@ pub fn value_origins(name: &BenchmarkName) -> Option<BTreeSet<ColumnOrigin>> {
     let source = name.oid(SOURCE)?;
     let value = lookup::column_number(source, "value")?;
     Some(column_origin::of(source, value))
-}
-
-/// Adds the inputs of generated columns, such as `salary` for `yearly_salary`. JSON inputs are
-/// skipped, because one JSON column usually contains the answers to several questions.
-fn with_inputs(mut origins: BTreeSet<ColumnOrigin>) -> BTreeSet<ColumnOrigin> {
-    for (table, number) in origins.clone() {
-        let all = columns::all(table.into());
-        let Some(column) = all.iter().find(|column| column.number == number) else {
-            continue;
-        };
-        let inputs = defaults::inputs(table.into(), column);
-        for input in all.iter().filter(|column| inputs.contains(&column.name)) {
-            if ![JSONOID, JSONBOID].contains(&input.type_oid) {
-                origins.insert((table, input.number));
-            }
-        }
-    }
-    origins
 }
 
 /// Unlike [`BenchmarkName::owner`], this acquires no lock, so it does not wait for a migration.
@@ -99,29 +143,21 @@ impl PublishedColumns {
         let mut all = BTreeMap::new();
         for name in BTreeSet::from_iter(benchmarks) {
             if owner_of(name) == Some(owner)
-                && let Some(origins) = value_origins(name)
+                && let Some(columns) = ValueColumns::of_benchmark(name)
             {
-                all.insert(name.view(), with_inputs(origins));
+                all.insert(name.view(), columns);
             }
         }
         for view in views.iter().filter(|view| view.owner == owner) {
-            // Find `average` by its position, because the owner may have renamed it.
-            if let [.., average, _median] = &columns::all(view.oid)[..] {
-                let origins = column_origin::of(view.oid, average.number);
-                all.insert(view.name.to_string(), with_inputs(origins));
+            if let Some(columns) = ValueColumns::of_bracket_view(view.oid) {
+                all.insert(view.name.to_string(), columns);
             }
         }
         PublishedColumns(all)
     }
 
-    /// Returns how many others share a column with `name`, and the warning about them. Returns
-    /// `None` if there are none.
-    fn overlap(&self, name: &str) -> Option<(i64, ErrorReport)> {
-        let own = self.0.get(name)?;
-        let others = self.0.iter();
-        let others = others.filter(|(other, columns)| *other != name && !own.is_disjoint(columns));
-        let others: Vec<_> = others.map(|(other, _)| other.as_str()).collect();
-        let report = error::benchmark::same_column(name, &others.join(", "));
-        (!others.is_empty()).then_some((others.len() as i64, report))
+    fn overlapping(&self, columns: &ValueColumns) -> Vec<String> {
+        let others = self.0.iter().filter(|(_, other)| columns.overlaps(other));
+        others.map(|(name, _)| name.clone()).collect()
     }
 }

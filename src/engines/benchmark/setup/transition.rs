@@ -6,7 +6,7 @@
 
 use super::views;
 use crate::attachment::{stored_rules, table::Table};
-use crate::engines::benchmark::brackets::{self, edges::Edges};
+use crate::engines::benchmark::brackets;
 use crate::engines::benchmark::changes::cooldown;
 use crate::engines::benchmark::objects::name::{BenchmarkName, SOURCE};
 use crate::engines::benchmark::objects::triggers::{self, Watched};
@@ -99,7 +99,8 @@ pub fn source_query(name: &BenchmarkName) -> Option<String> {
 /// keep the former values until k of their members have changed. Brackets follow at once, so a
 /// reader can see who crosses an edge.
 pub fn report_changed_values(name: &BenchmarkName, former: &str, current: &str) {
-    let edges = brackets::option::value(name).and_then(|edges| Edges::parse(&edges, false));
+    let edges =
+        brackets::option::value(name).and_then(|value| brackets::option::edges(name, &value));
     let (compared, report, level) = match edges {
         Some(edges) => (
             format!("width_bucket(value::numeric, {})", edges.inner),

@@ -1,9 +1,11 @@
 //! Determines whether the result of a benchmark's source query can change without firing one of its
 //! triggers, as when it joins a table `teams` that `watch` omits. Such a source is read in full
-//! once a day, and before each monthly regrouping.
+//! once a day, and before each monthly regrouping. If a consent can end in this way, the benchmark
+//! shows nothing two days after its last refresh.
 
 use crate::engines::benchmark::objects::name::{BenchmarkName, SOURCE};
 use crate::engines::benchmark::objects::triggers;
+use crate::pg::catalog::lookup;
 use crate::pg::query::Record;
 use crate::pg::trees::clock;
 use pgrx::pg_sys::Oid;
@@ -36,4 +38,35 @@ pub fn has_unwatched_input(name: &BenchmarkName) -> bool {
         (Some(table), Some(false)) => !triggers::benchmarks_of(table).contains(name),
         _ => true,
     })
+}
+
+/// True in the row of `<name>_benchmark` if the last refresh is too old to rely on for consents.
+pub const IS_OVERDUE: &str = "refreshed_at <= now() - interval '2 days'";
+
+/// Checks whether a consent can end without a write to a watched table, so that only a refresh
+/// finds it. That is so if it reads the clock, as in `agreed_until > now()`, or a table without the
+/// benchmark's triggers, such as one with the versions of a consent text.
+pub fn consent_can_end_unseen(name: &BenchmarkName) -> bool {
+    let Some(consent) = name.consent() else {
+        return false;
+    };
+    // `benchmark_table()` refuses a consent that depends on a table without triggers.
+    if consent.is_in_source_row {
+        return consent.inputs.reads_clock;
+    }
+
+    let is_unwatched =
+        |table: Oid| !lookup::is_view(table) && !triggers::benchmarks_of(table).contains(name);
+    // A source that reads the consent relation can filter on a column such as `expires_at`.
+    let is_filtered_by_time = || {
+        let is_read = consent
+            .source_inputs
+            .columns_of(consent.relation.oid)
+            .is_some();
+        is_read && clock::is_read_by(name.required(SOURCE), c"observed_at")
+    };
+    consent.inputs.reads_clock
+        || consent.inputs.is_opaque
+        || consent.inputs.relations().into_iter().any(is_unwatched)
+        || is_filtered_by_time()
 }

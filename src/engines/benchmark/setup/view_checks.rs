@@ -3,11 +3,12 @@
 
 use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::{fix::Fix, guard, table::Table};
+use crate::engines::benchmark::brackets;
 use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::objects::triggers;
 use crate::engines::benchmark::over_view::plan::WatchPlan;
 use crate::engines::benchmark::over_view::{PersonView, failure};
-use crate::engines::benchmark::setup::checks::own;
+use crate::engines::benchmark::setup::{checks::own, unwatched};
 use crate::engines::benchmark::spec::Tie;
 use crate::error::benchmark as errors;
 use crate::pg::catalog::{self, quote_ident, quote_literal};
@@ -58,8 +59,25 @@ fn create_index(table: &Table, tie: &Tie) -> String {
     format!("CREATE INDEX ON {} ({column})", table.name)
 }
 
-/// Adds the tables that are read only daily to the findings of `benchmark_age`.
-pub fn with_daily_tables(mut ages: Vec<Finding>) -> Vec<Finding> {
+/// Extends the findings of `benchmark_age` by the tables that are read only daily, and warns of
+/// the benchmarks that show nothing because their last refresh is too old.
+pub fn explain_ages(mut ages: Vec<Finding>) -> Vec<Finding> {
+    let is_overdue = format!("SELECT {} FROM <benchmark>", unwatched::IS_OVERDUE);
+    for name in own(triggers::benchmarks()) {
+        if let Some(age) = ages.iter_mut().find(|age| age.object == name.view())
+            && age.value > Some(86_400.into())
+            && query::is_true(&name.sql(&is_overdue), &[])
+            && brackets::option::value(&name).is_none()
+            && unwatched::consent_can_end_unseen(&name)
+        {
+            let view = quote_literal(&name.view());
+            let refresh = format!("SELECT community_core.refresh_benchmark({view})");
+            age.level = Severity::Warn;
+            age.detail += "; publishes nothing, because a consent may have ended since";
+            age.fixes = vec![Fix::repair("to refresh it", refresh)];
+        }
+    }
+
     let tables = triggers::tied_tables().into_iter();
     let names: BTreeMap<_, _> = tables.map(|(name, ..)| (name.view(), name)).collect();
     for age in &mut ages {
@@ -80,10 +98,7 @@ pub fn failures() -> Vec<Finding> {
         if name.oid("withdrawn").is_none() || !failure::is_hidden(&name) {
             return None;
         }
-        let source = PersonView::of(&name).map_or("source", |_| "view");
-        let detail = format!(
-            "publishes nothing until a refresh succeeds, because its {source} raised an error"
-        );
+        let detail = "publishes nothing until a refresh succeeds, because its view raised an error";
         let view = quote_literal(&name.view());
         let fixes = [
             Fix::repair(

@@ -2,12 +2,14 @@
 \ir ../community.sql
 ALTER TABLE scores ADD age integer;
 CREATE VIEW renamed AS SELECT id, score AS points, age FROM scores;
-CREATE FUNCTION is_warned(source text) RETURNS boolean LANGUAGE plpgsql SET client_min_messages = error AS $$
+CREATE FUNCTION is_refused(source text) RETURNS boolean LANGUAGE plpgsql SET client_min_messages = error AS $$
 BEGIN
     PERFORM community_core.create_benchmark('other', source, consent => 'consents');
-    RETURN EXISTS (SELECT FROM community_core.status() WHERE (check_name, object, level) = ('benchmark_overlap', 'public.other', 'warn') AND detail ~ 'public.figures');
+    RETURN false;
+EXCEPTION WHEN duplicate_object THEN
+    RETURN SQLERRM ~ 'same column as public.figures';
 END $$;
-SELECT test.equal(is_warned(source), expected, source) FROM (VALUES
+SELECT test.equal(is_refused(source), expected, source) FROM (VALUES
     ('SELECT id AS subject, score AS value, now() AS observed_at FROM scores', true),
     ('SELECT id AS subject, age AS value, now() AS observed_at FROM (SELECT * FROM scores WHERE score > 0) AS s', false),
     ('SELECT id AS subject, 2 * points AS value, now() AS observed_at FROM renamed JOIN consents ON id = user_id', true),
@@ -17,3 +19,11 @@ SELECT test.equal(is_warned(source), expected, source) FROM (VALUES
     ('SELECT id AS subject, age AS value, now() AS observed_at FROM scores UNION ALL SELECT id, score, now() FROM scores', true),
     ('SELECT id AS subject, value, now() AS observed_at FROM scores, LATERAL (VALUES (age), (score)) AS v (value)', true)
 ) AS sources (source, expected);
+
+-- An overlap that exists already is reported, and the create call can still be repeated.
+CREATE VIEW chosen AS SELECT id, age::numeric AS amount FROM scores;
+\set source 'SELECT id AS subject, amount AS value, now() AS observed_at FROM chosen'
+SELECT test.equal(is_refused(:'source'), false);
+CREATE OR REPLACE VIEW chosen AS SELECT id, score AS amount FROM scores;
+SELECT test.equal(is_refused(:'source'), false, 'a repeated call');
+SELECT test.equal(count(*), 2) FROM community_core.status() WHERE (check_name, level) = ('benchmark_overlap', 'warn');

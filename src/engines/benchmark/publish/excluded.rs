@@ -1,0 +1,65 @@
+//! Counts the consenting people whose latest value is unusable, because it is outside the range
+//! from `minimum` to `maximum`, or because another row has the same time and a different value.
+//!
+//! They may have no row in `<name>_people`, from which a refresh could tell that one of them has
+//! changed. So they stay in `<name>_queue`, and each refresh reads and counts them again.
+
+use super::blocks::Blocks;
+use super::drift;
+use crate::engines::benchmark::changes::queue;
+use crate::engines::benchmark::objects::name::{collect_rows, fill_placeholder};
+use crate::engines::benchmark::objects::person_id::PersonId;
+use crate::engines::benchmark::objects::{anonymous, layout, range};
+
+/// Queues those of the people $1 whose latest value is outside the range, and returns the JSON of
+/// `Exclusions::outside`, or NULL if there are none. A NULL $1 means everybody.
+const OUTSIDE: &str = "
+WITH latest AS (
+    SELECT DISTINCT ON (<key>) <key>, dimensions COLLATE \"C\", is_outside
+    FROM <consenting> AS source WHERE $1 IS NULL OR subject = ANY ($1::<list>)
+    ORDER BY <key>, observed_at DESC NULLS LAST, is_outside DESC, dimensions COLLATE \"C\"),
+queued AS (INSERT INTO <queue> SELECT DISTINCT subject FROM latest WHERE is_outside)
+SELECT jsonb_agg(counted ORDER BY dimensions) FROM (
+    SELECT latest.dimensions, count(*) AS people, count(*) - count(person.value) AS unlisted
+    FROM latest LEFT JOIN <people> AS person USING (<key>) WHERE is_outside GROUP BY 1) AS counted";
+
+const STORE: &str = "
+UPDATE <benchmark> SET exclusions = counted
+FROM jsonb_build_object('outside', convert_from($1, 'UTF8')::jsonb, 'tied', $2) AS counted
+WHERE exclusions IS DISTINCT FROM counted";
+
+/// Stores the column `exclusions`. `candidates` must include everybody whose latest value is
+/// outside the range, and `None` means all people. `<name>_people` must be up to date.
+pub fn store(blocks: &Blocks, candidates: Option<&[PersonId]>, tied: &[PersonId]) {
+    let name = blocks.name;
+    let outside = count_outside(blocks, candidates);
+    queue::insert(name.required("queue"), blocks.id_type, tied);
+
+    // Adding the column blocks readers, so leave that to the update unless it is needed now.
+    if !layout::is_current(name) {
+        if outside.is_none() && tied.is_empty() {
+            return;
+        }
+        layout::migrate(name);
+        drift::recount(name);
+    }
+    let outside = outside.as_deref().unwrap_or("[]").as_bytes();
+    blocks.execute(STORE, &[outside.into(), (tied.len() as i64).into()]);
+}
+
+fn count_outside(blocks: &Blocks, candidates: Option<&[PersonId]>) -> Option<String> {
+    let name = blocks.name;
+    if blocks.step.is_none() || candidates.is_some_and(<[_]>::is_empty) {
+        return None;
+    }
+
+    let source_id = name.source_id()?;
+    let fitting = candidates.map(|all| all.iter().filter(|id| source_id.fits(id)));
+    let arguments = [blocks.id_type.array(fitting)];
+    let statement = fill_placeholder(OUTSIDE, "list", &source_id.list_type());
+    let statement = range::with_any_value(name, &anonymous::exclude(name, &statement));
+
+    let mut counted = None;
+    name.read_many(|| collect_rows(&statement, &arguments, |row| counted = row.text(1)));
+    counted
+}
