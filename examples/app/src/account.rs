@@ -17,13 +17,19 @@ struct Table {
 struct AccountPage {
     seen: Seen,
     tables: Vec<Table>,
+    /// An organization with other members must keep an admin, so this account cannot be deleted.
+    is_last_admin: bool,
 }
 
 pub async fn show(mut session: Session) -> Page {
     let sql = "SELECT table_name, count(*) FROM community_core.export_person() GROUP BY 1 ORDER BY 1";
     let rows = session.rows(sql, &[]).await?;
     let tables = rows.iter().map(|row| Table { name: row.get(0), rows: row.get(1) }).collect();
-    html(AccountPage { seen: session.finish().await?, tables })
+    let sql = "SELECT EXISTS (SELECT FROM tenancy.organizations
+                              WHERE id = tenancy.administered_organization_id() AND admin_count = 1
+                                AND EXISTS (SELECT FROM tenancy.profiles WHERE id <> auth.uid()))";
+    let is_last_admin = session.rows(sql, &[]).await?[0].get(0);
+    html(AccountPage { seen: session.finish().await?, tables, is_last_admin })
 }
 
 pub async fn download(mut session: Session) -> Result<Response, Failure> {

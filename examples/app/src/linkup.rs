@@ -35,7 +35,8 @@ struct LinkupPage {
 pub async fn show(mut session: Session) -> Page {
     let rows = session
         .rows(
-            "SELECT i.id, l.brief ->> 'activity_key', to_char(l.event_time, 'Dy DD Mon HH24:MI'), i.state::text
+            "SELECT i.id, l.brief ->> 'activity_key', to_char(l.event_time, 'Dy DD Mon HH24:MI'),
+                    CASE WHEN i.state = 'pending' AND i.expires_at <= now() THEN 'expired' ELSE i.state::text END
              FROM linkup.linkup_invites i JOIN linkup.linkups l ON l.id = i.linkup_id
              WHERE i.invited_user_id = linkup.current_user_id() ORDER BY l.event_time DESC",
             &[],

@@ -32,6 +32,7 @@ struct Report {
     reason: String,
     status: String,
     title: String,
+    can_resolve: bool,
 }
 
 #[derive(Template)]
@@ -167,13 +168,21 @@ pub async fn accept(mut session: Session, Form(Choice { question, answer }): For
 pub async fn reports(mut session: Session) -> Page {
     let rows = session
         .rows(
-            "SELECT r.id, r.reason, r.status, coalesce(p.title, r.target_type)
+            "SELECT r.id, r.reason, r.status, coalesce(p.title, r.target_type),
+                    (r.space_id IN (SELECT spaces.moderated_space_ids()) AND p.author_id IS DISTINCT FROM auth.uid()
+                     AND (r.status = 'open' OR r.status = 'claimed' AND r.handled_by = auth.uid())) IS TRUE
              FROM spaces.reports r LEFT JOIN spaces.posts p ON p.id = r.target_id
              ORDER BY r.created_at DESC LIMIT 20",
             &[],
         )
         .await?;
-    let report = |row: &Row| Report { id: row.get(0), reason: row.get(1), status: row.get(2), title: row.get(3) };
+    let report = |row: &Row| Report {
+        id: row.get(0),
+        reason: row.get(1),
+        status: row.get(2),
+        title: row.get(3),
+        can_resolve: row.get(4),
+    };
     let reports = rows.iter().map(report).collect();
     html(ReportsPage { seen: session.finish().await?, reports })
 }

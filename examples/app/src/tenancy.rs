@@ -43,6 +43,7 @@ struct TenancyPage {
     customers: Vec<Customer>,
     months: Vec<Month>,
     highest: f64,
+    is_admin: bool,
     entries: Vec<Entry>,
     /// The verifier's findings, once somebody asked for them.
     faults: Option<Vec<Fault>>,
@@ -96,6 +97,7 @@ pub async fn show(mut session: Session, State(app): State<App>, Query(options): 
         change: row.get::<_, Option<String>>(4).unwrap_or_default(),
     };
     let entries = rows.iter().map(entry).collect();
+    let is_admin = session.rows("SELECT tenancy.administered_organization_id() IS NOT NULL", &[]).await?[0].get(0);
     let seen = session.finish().await?;
     let (faults, seen) = match options.verify {
         false => (None, seen),
@@ -113,7 +115,7 @@ pub async fn show(mut session: Session, State(app): State<App>, Query(options): 
         }
     };
     let highest = months.iter().map(|month| month.amount).fold(1.0, f64::max);
-    html(TenancyPage { seen, customers, months, highest, entries, faults })
+    html(TenancyPage { seen, customers, months, highest, is_admin, entries, faults })
 }
 
 #[derive(Deserialize)]
@@ -138,11 +140,12 @@ pub struct Address {
 pub async fn tamper(State(app): State<App>, Path(Address { person }): Path<Address>) -> Action {
     let person = app.people.iter().find(|known| known.slug == person).ok_or(crate::page::Failure::NotFound)?;
     let mut server = app.server().await?;
-    server.rows("ALTER TABLE tenancy.audit_logs DISABLE TRIGGER USER", &[]).await?;
+    server.rows("ALTER TABLE tenancy.audit_logs DISABLE TRIGGER audit_append_only", &[]).await?;
     let sql = "UPDATE tenancy.audit_logs SET new_data = new_data || '{\"amount\": 1}'
                WHERE id = (SELECT id FROM tenancy.audit_logs WHERE table_name = 'revenue' ORDER BY created_at DESC, id LIMIT 1)";
     server.rows(sql, &[]).await?;
-    server.rows("ALTER TABLE tenancy.audit_logs ENABLE TRIGGER USER", &[]).await?;
+    // Without ALWAYS, the trigger would no longer fire in a session that acts as a replica.
+    server.rows("ALTER TABLE tenancy.audit_logs ENABLE ALWAYS TRIGGER audit_append_only", &[]).await?;
     server.finish().await?;
     back_to(person, "tenancy?verify=true")
 }
