@@ -24,10 +24,11 @@ use crate::pg::catalog::{self, qualified_name, quote_ident};
 use crate::pg::catalog::{lookup, operators};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::last_value::{self, FeatureWrite};
-use crate::pg::query::{self, Statement};
+use crate::pg::query::{self, Connection, Statement};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rows::row_set::RowChanges;
 use crate::pg::transaction::row_buffer::{self, BufferKey, RowBuffer};
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::pg::transaction::{open_statements, table_lock};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
@@ -260,6 +261,15 @@ fn pair_of_old_row(names: &ChoiceNames) -> (String, [String; 2]) {
     (format!("c.{choice}{}", same.collect::<String>()), says_yes)
 }
 
+/// Returns a query for the pairs of `old_rows` that have a false flag.
+fn spent_pairs(names: &ChoiceNames) -> String {
+    let (is_pair, _) = pair_of_old_row(names);
+    format!(
+        "SELECT true FROM {} AS s, old_rows AS c WHERE {is_pair} AND NOT (s.low_yes AND s.high_yes) LIMIT 1",
+        names.state
+    )
+}
+
 /// Returns an UPDATE that restores the yeses that a withdrawal has spent although their match still
 /// exists. It needs a snapshot of its own, because the withdrawal may have waited for the
 /// transaction that inserted the match.
@@ -305,6 +315,7 @@ struct ChoiceStatements {
     insert: Statement,
     update: Statement,
     delete: Statement,
+    spent_pairs: Statement,
     keep_matched_yeses: Statement,
     delete_empty_pairs: Statement,
     /// Finds new rows in which people say yes to themselves, so that we can reject them. `None` if
@@ -405,6 +416,7 @@ impl ChoiceStatements {
             insert: statement(upsert(&names, &said)),
             update: statement(upsert(&names, &changes)),
             delete: statement(set_flags(&names, &unsaid)),
+            spent_pairs: statement(spent_pairs(&names)),
             keep_matched_yeses: statement(keep_matched_yeses(&names)),
             delete_empty_pairs: statement(delete_empty_pairs(&names)),
             self_choices: is_unchecked.then(|| statement(self_choices)),
@@ -440,18 +452,10 @@ impl ChoiceStatements {
             }
         }
 
-        let statements: &[&Statement] = match (&changes.old, &changes.new) {
-            (None, _) => &[&self.insert],
-            (Some(_), None) => &[
-                &self.delete,
-                &self.keep_matched_yeses,
-                &self.delete_empty_pairs,
-            ],
-            (Some(_), Some(_)) => &[
-                &self.update,
-                &self.keep_matched_yeses,
-                &self.delete_empty_pairs,
-            ],
+        let set_flags = match (&changes.old, &changes.new) {
+            (None, _) => &self.insert,
+            (Some(_), None) => &self.delete,
+            (Some(_), Some(_)) => &self.update,
         };
         RoleSwitch::unrestricted(self.owner)
             .with_settings(SAFE_PATH)
@@ -470,18 +474,27 @@ impl ChoiceStatements {
                         error::raise(errors::same_person(&self.name));
                     }
 
-                    // A DELETE of choices only reads the matches, and must not lock them for writing.
+                    // A DELETE of choices does not write the matches, and must not lock them.
                     let matches = changes.new.as_ref().and(self.matches);
-                    writing_matches(matches, || {
-                        for statement in statements {
-                            connection.execute(statement.sized(rows), &[]);
-                        }
-                    });
+                    writing_matches(matches, || connection.execute(set_flags.sized(rows), &[]));
+                    if changes.old.is_some() {
+                        self.finish_withdrawals(connection, rows);
+                    }
                     if changes.new.is_some() {
                         self.can_match.set(true);
                     }
                 });
             });
+    }
+
+    /// A withdrawal must succeed even if the matches table cannot be read. The other yes then stays
+    /// spent.
+    fn finish_withdrawals(&self, connection: &Connection, rows: i64) {
+        let execute = |statement: &Statement| connection.execute(statement.sized(rows), &[]);
+        if execute(&self.spent_pairs) > 0 {
+            attempt_unless_locked(|| execute(&self.keep_matched_yeses)).ok();
+        }
+        execute(&self.delete_empty_pairs);
     }
 }
 

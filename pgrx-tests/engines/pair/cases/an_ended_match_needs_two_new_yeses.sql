@@ -70,3 +70,9 @@ CALL test.race('INSERT INTO likes VALUES (4, 3, true)', 'DELETE FROM likes WHERE
 DELETE FROM matches;
 INSERT INTO likes VALUES (3, 4, true);
 SELECT test.equal(count(*), 1, 'matches after the person who withdrew has said yes again') FROM matches;
+
+-- A withdrawal succeeds although the matches cannot be read.
+SET community_core.follow_ddl = off;
+ALTER TABLE matches RENAME TO lost;
+DELETE FROM likes WHERE who = 3;
+SELECT test.equal(count(*), 0, 'yeses of the person who withdrew') FROM likes_mutual WHERE a = 3 AND low_yes;
