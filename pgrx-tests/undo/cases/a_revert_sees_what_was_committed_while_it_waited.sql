@@ -9,7 +9,7 @@ SELECT audit_tables();
 
 -- A form saves an account by deleting its roles and inserting them again.
 CALL mistake('job', $$INSERT INTO roles VALUES (1, 'admin'), (2, 'admin')$$);
-SELECT format('SELECT count(*) FROM (%s) r', revert('roles')) AS call \gset
+SELECT format('SELECT count(*) FROM (%s) r', revert('roles', '{inexact public.roles}')) AS call \gset
 CALL test.race($$DELETE FROM roles WHERE account = 2; INSERT INTO roles VALUES (2, 'admin')$$, :'call');
 SELECT test.equal(error, NULL), test.equal((SELECT count(*) FROM roles), 0, 'admins') FROM test.other;
 
