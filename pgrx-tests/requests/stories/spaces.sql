@@ -2,10 +2,10 @@ CALL test.add_requests('spaces', $$
 2 | SELECT * FROM spaces ORDER BY name LIMIT 20
 guest | SELECT * FROM spaces WHERE slug = 'club-1'
 guest | SELECT * FROM profiles ORDER BY id LIMIT 20
-guest | SELECT * FROM front_page('hot') p LEFT JOIN profiles a ON a.id = p.author_id
-2 | SELECT * FROM front_page('newest', after_id => {100})
-2 | SELECT * FROM front_page('top')
-2 | SELECT * FROM front_page('hot', {1})
+guest | SELECT * FROM front_page('hot') p LEFT JOIN profiles a ON a.id = p.author_id | plans: a wrapper in SQL lets the policies see the caller
+2 | SELECT * FROM front_page('newest', after_id => {100}) | plans: a wrapper in SQL lets the policies see the caller
+2 | SELECT * FROM front_page('top') | plans: a wrapper in SQL lets the policies see the caller
+2 | SELECT * FROM front_page('hot', {1}) | plans: a wrapper in SQL lets the policies see the caller
 2 | SELECT * FROM posts WHERE space_id = {1} ORDER BY created_at DESC LIMIT 20
 2 | SELECT * FROM space_members m, profiles(m) WHERE space_id = {1} ORDER BY profile_id LIMIT 20
 2 | SELECT * FROM space_rules WHERE space_id = {1}
@@ -51,7 +51,7 @@ guest | SELECT * FROM comment_thread({2}) | plans: a wrapper in SQL lets the pol
 1 | message := SELECT send_message({2}, 'Hello')
 1 | INSERT INTO direct_message_messages (thread_id, body) VALUES ({2}, 'Again')
 1 | SELECT * FROM inbox()
-2 | SELECT * FROM thread_messages({2})
+2 | SELECT * FROM thread_messages({2}) | plans: a wrapper in SQL lets the policies see the caller
 1 | SELECT * FROM direct_message_messages WHERE thread_id = {3} ORDER BY id DESC LIMIT 20
     | grows: the policy lists the caller's own threads, so that a query without a thread reads only those
 2 | SELECT mark_thread_read({2})

@@ -86,8 +86,8 @@ BEGIN
         space := entity ->> 'space_id';
     END IF;
     -- space is NULL if the row's parent was deleted.
-    IF (TG_OP = 'DELETE' AND NOT EXISTS (SELECT FROM @schema@.spaces s WHERE s.id = space))
-       OR @private@.is_consequence(TG_ARGV[0], to_jsonb(OLD), to_jsonb(NEW)) THEN
+    PERFORM FROM @schema@.spaces s WHERE s.id = space;
+    IF (TG_OP = 'DELETE' AND NOT FOUND) OR @private@.is_consequence(TG_ARGV[0], to_jsonb(OLD), to_jsonb(NEW)) THEN
         RETURN NULL;
     END IF;
 

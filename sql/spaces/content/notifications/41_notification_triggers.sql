@@ -133,9 +133,9 @@ CREATE OR REPLACE FUNCTION tell_of_sanction() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     -- Anybody can found a space, and could otherwise send unlimited mail to a stranger by banning them from it.
-    IF NOT coalesce(NEW.was_member, NEW.space_id IS NULL OR EXISTS (
-           SELECT FROM @schema@.space_members m
-           WHERE m.space_id = NEW.space_id AND m.profile_id = NEW.profile_id AND m.status <> 'pending' AND m.joined_at <= NEW.created_at)) THEN
+    PERFORM FROM @schema@.space_members m
+    WHERE m.space_id = NEW.space_id AND m.profile_id = NEW.profile_id AND m.status <> 'pending' AND m.joined_at <= NEW.created_at;
+    IF NOT coalesce(NEW.was_member, NEW.space_id IS NULL OR FOUND) THEN
         RETURN NULL;
     END IF;
     PERFORM @schema@.notify(NEW.profile_id, TG_ARGV[0],

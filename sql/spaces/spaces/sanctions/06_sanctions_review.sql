@@ -62,9 +62,9 @@ CREATE OR REPLACE FUNCTION @private@.require_reviewer(sanction sanctions) RETURN
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     PERFORM @schema@.require_authority(sanction.space_id, sanction.profile_id);
-    IF NOT @schema@.is_staff() AND coalesce(sanction.by_staff, NOT EXISTS (
-           SELECT FROM @schema@.audit_logs l
-           WHERE l.entity_id = sanction.id AND l.created_at = sanction.created_at AND l.actor_role IN ('owner', 'moderator'))) THEN
+    PERFORM FROM @schema@.audit_logs l
+    WHERE l.entity_id = sanction.id AND l.created_at = sanction.created_at AND l.actor_role IN ('owner', 'moderator');
+    IF coalesce(sanction.by_staff, NOT FOUND) AND NOT @schema@.is_staff() THEN
         RAISE EXCEPTION 'staff of the site imposed sanction %, and only they can decide on it', sanction.id
             USING ERRCODE = 'insufficient_privilege', HINT = 'Ask the staff of the site.';
     END IF;
