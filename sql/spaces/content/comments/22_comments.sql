@@ -258,28 +258,6 @@ Example:
 SELECT delete_comment(:'comment');$$;
 GRANT EXECUTE ON FUNCTION delete_comment(uuid) TO authenticated;
 
--- ORDER BY makes each query use the index on author_id. If a few people wrote nearly everything,
--- the planner would otherwise choose a sequential scan.
-CREATE OR REPLACE FUNCTION @private@.has_readable_text(person uuid) RETURNS boolean
-LANGUAGE plpgsql STABLE
-SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
-BEGIN
-    PERFORM FROM @schema@.posts p WHERE p.author_id = person ORDER BY p.created_at DESC LIMIT 1;
-    IF NOT FOUND THEN
-        PERFORM FROM @schema@.answers a WHERE a.author_id = person ORDER BY a.created_at DESC LIMIT 1;
-    END IF;
-    IF NOT FOUND THEN
-        PERFORM FROM @schema@.comments c WHERE c.author_id = person ORDER BY c.created_at DESC LIMIT 1;
-    END IF;
-    RETURN FOUND;
-END;
-$$;
-COMMENT ON FUNCTION @private@.has_readable_text(uuid) IS
-    'Checks whether the caller can read a post, answer or comment of the person. Stable. For policies.';
-GRANT EXECUTE ON FUNCTION @private@.has_readable_text(uuid) TO anon, authenticated;
-
 -- Guests see the profiles of authors whose texts they can read, and no others.
 CREATE POLICY profiles_select_guest ON profiles FOR SELECT TO anon
     USING (@private@.has_readable_text(id));
-CREATE POLICY profiles_select_anonymous_sign_in ON profiles FOR SELECT TO authenticated
-    USING ((SELECT community_core.is_anonymous_guest()) AND @private@.has_readable_text(id));

@@ -19,8 +19,34 @@ COMMENT ON COLUMN profiles.avatar_url IS
 SELECT community_core.create_value_rules('profiles',
     '{"display_name": "name", "avatar_url": "link"}');
 
+-- ORDER BY makes each query use the index on author_id. If a few people wrote nearly everything,
+-- the planner would otherwise choose a sequential scan.
+CREATE OR REPLACE FUNCTION @private@.has_readable_text(person uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+    -- Texts come with a later part of the module.
+    IF to_regclass($name$@schema@.post_versions$name$) IS NULL THEN
+        RETURN false;
+    END IF;
+    PERFORM FROM @schema@.posts p WHERE p.author_id = person ORDER BY p.created_at DESC LIMIT 1;
+    IF NOT FOUND THEN
+        PERFORM FROM @schema@.answers a WHERE a.author_id = person ORDER BY a.created_at DESC LIMIT 1;
+    END IF;
+    IF NOT FOUND THEN
+        PERFORM FROM @schema@.comments c WHERE c.author_id = person ORDER BY c.created_at DESC LIMIT 1;
+    END IF;
+    RETURN FOUND;
+END;
+$$;
+COMMENT ON FUNCTION @private@.has_readable_text(uuid) IS
+    'Checks whether the caller can read a post, answer or comment of the person. Stable. For policies.';
+GRANT EXECUTE ON FUNCTION @private@.has_readable_text(uuid) TO anon, authenticated;
+
 CREATE POLICY profiles_select_signed_in ON profiles
-    FOR SELECT TO authenticated USING ((SELECT @private@.caller_id()) IS NOT NULL);
+    FOR SELECT TO authenticated
+    USING ((SELECT @private@.caller_id()) IS NOT NULL
+           OR ((SELECT community_core.is_anonymous_guest()) AND @private@.has_readable_text(id)));
 CREATE POLICY profiles_insert_own ON profiles
     FOR INSERT TO authenticated
     WITH CHECK ((SELECT @private@.require_account())
