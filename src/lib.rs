@@ -54,6 +54,7 @@ pub extern "C-unwind" fn _PG_init() {
     pg::transaction::abort_reserve::register();
     settings::register();
     engines::input::quota_settings::register();
+    engines::register_gap_finder();
     settings::warn_of_misspelled();
 }
 

@@ -2,6 +2,7 @@
 SET community_core.side_schema = 'side';
 SELECT count(*) FROM community_core.declare_people('members');
 SELECT community_core.declare_personal_data('choices', 'chooser');
+SELECT community_core.declare_rows('contacts', party, 'shared') FROM unnest('{a,b}'::text[]) AS party;
 SELECT community_core.create_rollup('members', 'post_count', 'count(*)', 'posts', filter => 'NOT hidden');
 SELECT count(*) FROM community_core.audit_tables(tables => '{members}');
 SELECT community_core.protect_columns('members', maintained => '{post_count}');

@@ -11,7 +11,7 @@ BEGIN
     ASSERT (SELECT array_agg(id) FROM posts) = '{1}', 'retention';
     ASSERT (SELECT count(*) FROM contacts WHERE a < b) = 2, 'pairs';
     ASSERT (SELECT count(*) FROM side.audit_log WHERE operation = 'INSERT') = 5, 'recording';
-    ASSERT (SELECT count(*) FROM community_core.export_person_of('members', '1')) = 4, 'export';
+    ASSERT (SELECT count(*) FROM community_core.export_person_of('members', '1')) = 5, 'export';
     ASSERT community_core.refresh_benchmark('side.activity'), 'benchmark';
     ASSERT (SELECT count(DISTINCT engine) FROM community_core.attachments()) >= 11, 'engines';
     ASSERT NOT EXISTS (SELECT FROM community_core.status() WHERE level = 'error'), 'status';

@@ -190,3 +190,6 @@ Errors:
 Example:
 SELECT * FROM community_core.erase_audit_record('customers', '43');
 $$;
+
+COMMENT ON FUNCTION erase_audit_record_entries(regclass, text, regclass, text[]) IS
+'Internal. Works like erase_audit_record, but only on the listed entries. The hint for expired values calls it.';

@@ -3,10 +3,9 @@
 COMMENT ON FUNCTION declare_people(regclass) IS
 $$Declares the table that contains your users, so that their data can be exported and erased.
 
-Each column that references the table is added to the personal data map, including those of later migrations. The export
-excludes columns that look like secrets, and rows on which the person only acted or that reference several people.
-`declare_rows` overrides these defaults. One notice gives the number of open questions, and `doctor()` prints one statement
-with the tables that need your decision.
+Each column that references the table is added to the personal data map, including those of later migrations. A key whose
+rows may be somebody else's is an open question, which blocks the export until `declare_rows` answers it. One notice gives
+their number, and `doctor()` prints one statement with the tables that need your decision.
 
 Seven days after the deletion of a person, `maintain()` erases the values of their rows from the audit logs. This applies
 to tables that are audited as erasable, and to those that were until you skipped or stopped them. The log option
@@ -52,7 +51,7 @@ $$;
 COMMENT ON FUNCTION export_person_of(regclass, text) IS
 $$Returns the rows of one person of a declared table of people.
 
-It reads each table as its owner. A role with EXECUTE on this function can export every person of every declared table.
+It reads each table as its owner, and omits the columns that look like secrets. A role with EXECUTE on this function can export every person of every declared table.
 
 Arguments:
 - people: A table of `declare_people`.
@@ -63,6 +62,7 @@ Errors:
 - 22023: The table is not declared, or a declared column cannot be followed to the person.
 - 22P02: `id` is not a value of the key's type.
 - 42501: The caller lacks EXECUTE.
+- 55000: A question about these people's rows is open. The hint has the questions.
 
 Example:
 SELECT * FROM community_core.export_person_of('members', '42');

@@ -120,8 +120,8 @@ $$;
 COMMENT ON FUNCTION declare_personal_data(regclass, text, text, text, boolean, text[], text, text[], boolean, text) IS
 $$Declares a column that links rows to a person, such as `user_id`, so that the rows are exported and erased with that person.
 
-A declaration replaces the column's default entirely. The call warns about exported columns that look like secrets, but
-exports them. It also warns about a column that has no foreign key and is not named like an id, until you repeat the call.
+A declaration replaces the column's default entirely. Columns that look like secrets are never exported, unless
+`covers` has them. The call warns about a column that has no foreign key and is not named like an id, until you repeat the call.
 
 Arguments:
 - target: A table of the caller.
@@ -134,14 +134,14 @@ Arguments:
 - exported: Includes the rows in the export.
 - exclude: Columns to exclude from the export.
 - condition: An SQL condition that exported rows must meet.
-- covers: Further columns that `erasure` describes.
+- covers: Further columns that `erasure` describes. They are exported even if they look like secrets.
 - stays: Marks columns that can still identify the person after the erasure. `erasure` then gives the reason.
 - dated_by: For an address, the column with the row's timestamp. A former address then matches the rows from the time when
   the person had it. Without this column, or where it is NULL, only the current address matches.
 
 Errors:
 - 22004: A required argument is NULL.
-- 22023: The arguments do not fit together.
+- 22023: The arguments do not fit together, or the column fits several tables of people.
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
 - 42809: The relation is not a table.

@@ -99,13 +99,13 @@ $$;
 COMMENT ON FUNCTION create_retention_policy(regclass, text, interval, text, jsonb, regclass, text, text, text) IS
 $$Creates a policy that deletes, clears, anonymizes or summarizes rows after a retention period.
 
-Calling it again with the same name changes the policy. It warns if that changes the condition or the columns,
-and if `keep` is under an hour.
+Calling it again changes the policy. To change its condition or its columns, pass its `name`. A new policy also erases the
+expired values from the table's audit log, unless the table has the option `erase_log`.
 
 Arguments:
 - target: An ordinary or partitioned table owned by the caller that is not an audit log.
 - age_column: A column of type timestamptz, timestamp (read as UTC) or date. Rows in which it is NULL never expire.
-- keep: The retention period.
+- keep: The retention period. Without days or months, it must be a whole number of minutes, and at least ten.
 - action: `delete`, `null`, `anonymize` or `summarize`.
 - columns: For `null`, a list of columns. For `anonymize`, an object that maps columns to SQL expressions. For `summarize`,
   an object that maps columns of `summary` to SQL expressions: count, sum, min and max are accumulated, and the others are
@@ -124,10 +124,11 @@ Errors:
   run: it reads the current time but not its own column, and the policy writes neither its age column nor one of its condition.
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
+- 42710: The call has no `name`, and would replace a policy with other columns or another condition.
 - 42804: The age column has an unsupported type.
 - 42809: The relation is not a table.
 - 42P17: An expression has a literal such as `'now'`, which would become a fixed time.
-- 55000: The table is an audit log.
+- 55000: The table is an audit log, or a summary would miss rows that a cascade deletes from the same table.
 
 Example:
 SELECT community_core.create_retention_policy('messages', 'created_at', '90 days', 'null', '["body"]');

@@ -59,6 +59,10 @@ SELECT argument FROM community_state.rule
 WHERE kind = $1 AND (table_name = $2 OR other_names || other_partners <> '{}' AND $2 = ANY (other_names))
 ORDER BY table_name <> $2";
 
+const DEFINITIONS_NAMED: &str = "
+SELECT argument FROM community_state.rule WHERE kind = $1 AND name = $3 AND (table_name = $2 OR $2 = ANY (other_names))
+ORDER BY table_name <> $2";
+
 const UPSERT: &str = "
 WITH known AS (
     UPDATE community_state.rule SET trigger_name = $5, argument = $6
@@ -292,8 +296,24 @@ pub fn all() -> Vec<StoredRule> {
 /// this name, and then those whose table had it before a rename.
 pub fn definitions<K: FeatureSpec + DeserializeOwned>(table: &RelationName) -> Vec<K> {
     let arguments = [kind_of(K::engine()).into(), table.to_string().into()];
+    parse_definitions(DEFINITIONS, &arguments)
+}
+
+/// Returns those of [`definitions`] whose rule has this name.
+pub fn definitions_named<K: FeatureSpec + DeserializeOwned>(
+    table: &RelationName,
+    name: &str,
+) -> Vec<K> {
+    let kind = kind_of(K::engine());
+    parse_definitions(
+        DEFINITIONS_NAMED,
+        &[kind.into(), table.to_string().into(), name.into()],
+    )
+}
+
+fn parse_definitions<K: DeserializeOwned>(sql: &'static str, arguments: &[DatumWithOid]) -> Vec<K> {
     let texts = state::as_owner_of(TABLE, || {
-        Snapshot::Latest.run(|| query::values::<String>(DEFINITIONS, &arguments))
+        Snapshot::Latest.run(|| query::values::<String>(sql, arguments))
     });
     let texts = texts.into_iter().flatten();
     texts

@@ -56,6 +56,15 @@ pub fn all() -> Vec<&'static Engine> {
     ]
 }
 
+/// Connects exports and erasures to the questions about the personal data map.
+pub fn register_gap_finder() {
+    use person::questions::gaps;
+    person::map::gaps::register(person::map::gaps::GapFinder {
+        require_complete_export: |people| gaps::require_complete_export(&all(), people),
+        digest: |people| gaps::digest(&all(), people),
+    });
+}
+
 /// Lists the features on the current user's tables, each with its problems.
 pub fn list_attachments() -> Vec<ListedAttachment> {
     person::map::with_shared_links(|| listing::all(&all()))
@@ -181,7 +190,9 @@ fn audit_tables(
 fn drop_audit_log(log: Option<Regclass>) {
     let _snapshot = Snapshot::PerQuery.enter();
     audit::tables::detach::drop_log(required(log, "log").oid(), |log| {
-        person::starts::request::with_search_settings(|| person::starts::delayed::carry_out_in(log))
+        person::starts::request::with_search_settings(|| {
+            person::starts::deadlines::carry_out_in(log)
+        })
     });
 }
 

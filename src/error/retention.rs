@@ -13,6 +13,15 @@ errors! {
     keep_nothing(keep: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "rows cannot be kept for \"{keep}\"",
         "Pass an interval such as '90 days', whose parts are positive.";
+    keep_without_unit(keep: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "rows cannot be kept for only {keep}: a number without a unit means seconds",
+        "Pass a period with its unit, such as '30 days'. One without days must be a whole number of minutes, and at least ten.";
+    ends_other_policy(table: &str, policy: &str) ERRCODE_DUPLICATE_OBJECT,
+        "table {table} already has an unnamed retention policy for this action, with other columns or another condition",
+        "To keep both, pass a new name as the argument \"name\". To replace the existing policy, pass name => {policy}." quoting policy;
+    summary_misses_cascade(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "a summary of {table} would miss the rows that ON DELETE CASCADE deletes from the same table",
+        "Give that foreign key ON DELETE SET NULL instead.";
     invalid_name(name: &str, longest: usize) ERRCODE_INVALID_PARAMETER_VALUE,
         "a retention policy cannot be called \"{name}\"",
         "Pass a name of 1 to {longest} bytes.";

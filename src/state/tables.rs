@@ -101,6 +101,15 @@ pub const ALL: &[StateTable] = &[
         },
     },
     StateTable {
+        name: "late_write",
+        key: "people",
+        definition: Some(include_str!("late_write.sql")),
+        tenant_rows: TenantRows::ByPeople {
+            columns: "*",
+            on_conflict: "DO NOTHING",
+        },
+    },
+    StateTable {
         name: "postponed_erasure",
         key: "log, subject",
         definition: Some(include_str!("postponed_erasure.sql")),

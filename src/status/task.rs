@@ -38,7 +38,7 @@ enum Work {
     /// repeated as long as it returns a row, and an error is also recorded in
     /// `community_state.module_run`.
     CatchUp,
-    /// The pending erasures of people, which the first step lists.
+    /// The queued erasures of people, which the first step lists.
     Erasures(Option<ErasureQueue>),
     /// The retention policies of all tables. [`Task::split_by_policy`] makes one task for each.
     AllRetention,
@@ -201,11 +201,15 @@ impl Task {
                 after,
             } => apply_retention(*table, policy, after, identity, rows.min(RETENTION_BATCH)),
             Work::Erasures(queue) => as_state_owner(|| {
-                let queue = queue.get_or_insert_with(ErasureQueue::list);
-                if queue.run_batch(rows as usize) {
+                let list = || ErasureQueue::list().without_repetitions_unless_due();
+                let queue = queue.get_or_insert_with(list);
+                if queue.step(rows as usize) {
                     TaskOutcome::HasMore
                 } else {
-                    TaskOutcome::Done
+                    queue
+                        .failure
+                        .take()
+                        .map_or(TaskOutcome::Done, TaskOutcome::Problem)
                 }
             }),
             Work::Validation(parent) => as_state_owner(|| validate_batch(*parent)),

@@ -34,7 +34,7 @@ SELECT declare_rows('pins', 'note_id', 'no');
 ALTER TABLE pins ADD updated_by int REFERENCES users;
 INSERT INTO users VALUES (1);
 INSERT INTO notes VALUES (1, 1, 0, now());
-SELECT create_retention_policy('notes', 'made_at', '30 days', 'delete');
+SELECT create_retention_policy('notes', 'made_at', '30 days', 'delete'), set_option('notes', 'erase_log', 'off');
 SELECT format('DROP TRIGGER %I ON letters', tgname) FROM pg_trigger WHERE tgrelid = 'letters'::regclass AND tgname ~ '^audit' \gexec
 ALTER TABLE audit_log_seal DISABLE TRIGGER audit_protect, ENABLE TRIGGER audit_protect;
 BEGIN;

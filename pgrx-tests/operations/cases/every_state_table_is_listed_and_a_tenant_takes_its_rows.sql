@@ -17,6 +17,7 @@ INSERT INTO community_state.catch_up SELECT schema, 1, 'recount', 'SELECT' FROM 
 INSERT INTO community_state.module_run SELECT schema, 'installation', '0.11.0', now(), now(), 0 FROM tenant;
 INSERT INTO community_state.erasure SELECT members, '1', false, ARRAY[members], '[{"values": ["%s"]}]', now(), '-infinity' FROM tenant;
 INSERT INTO community_state.waiting_erasure SELECT members, '1', now(), now() FROM tenant;
+INSERT INTO community_state.late_write SELECT members, now() FROM tenant;
 INSERT INTO community_state.postponed_erasure SELECT members, '1' FROM tenant;
 INSERT INTO community_state.leftover_entry SELECT members, '1', true FROM tenant;
 INSERT INTO community_state.former_link (ended_at, link) SELECT now(), jsonb_build_object('table', ARRAY['old.name', members::text]) FROM tenant;

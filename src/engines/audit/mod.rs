@@ -72,7 +72,7 @@ mod triggers;
 pub use history::{audited_row::AuditedRow, order::has_pseudonym, reader::HistoryReader};
 pub use history::{spelling, version};
 pub use log::audited_tables::{current_log, tables_of};
-pub use log::removal::{postponed, waiting};
+pub use log::removal::queue::{postponed, waiting};
 pub use log::{ENTRY_SETTINGS, KeyType, Log, OpenLog, TEXT_SETTINGS, in_entry_format, table_name};
 pub use log::{name_list, options::IGNORE_REFERENCES};
 pub use log::{note::is_on_hold, setup::create::erases_accounts};
@@ -243,6 +243,24 @@ fn erase_audit_record(
 }
 
 #[pg_extern]
+fn erase_audit_record_entries(
+    target: Option<Regclass>,
+    key: Option<&str>,
+    log: Option<Regclass>,
+    entries: Option<Texts>,
+) -> i64 {
+    let _snapshot = Snapshot::PerQuery.enter();
+    let target = required(target, "target").oid();
+    let log = required(log, "log").oid();
+    erase::erase_listed(
+        target,
+        required(key, "key"),
+        log,
+        &required(entries, "entries").0,
+    )
+}
+
+#[pg_extern]
 fn seal_audit(log: Option<Regclass>) -> i64 {
     let _snapshot = Snapshot::PerQuery.enter();
     let log = required(log, "log");
@@ -360,6 +378,7 @@ extension_sql_file!(
         history::audit_history,
         history::audit_row_at,
         erase_audit_record,
+        erase_audit_record_entries,
         verify_audit,
         audit_checkpoint,
         erase_audit_subject,

@@ -6,10 +6,11 @@
 //! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use super::map::defaults;
+use super::map::gaps;
 use super::map::link::Link;
 use super::map::search::{self, Person, any_of};
 use super::map::{self, as_modules_owner};
-use super::spec::{Holds, People, Role};
+use super::spec::{Holds, People};
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::error::{self, person as errors};
@@ -51,7 +52,9 @@ pub fn export(person: Option<Uuid>) -> Vec<(String, String)> {
             && (has_people || link.action.is_some())
             && !search::holds_uuids(link)
     };
-    links.retain(|link| link.leads_to(None) && link.entry.exported && !is_number(link));
+    links.retain(|link| {
+        link.leads_to(None) && link.entry.exported && !link.lacks_condition && !is_number(link)
+    });
 
     let accounts = catalog::find("auth", "users");
     let tables: Vec<_> = links
@@ -104,9 +107,10 @@ pub fn person_of(people: Oid, id: &str) -> Person {
 pub fn export_of(people: Oid, id: &str) -> Vec<(String, String)> {
     let person = person_of(people, id);
     let table = Table::existing(people);
+    gaps::require_complete_export(&table);
     let mut links = map::select_links(people, |people| {
         let mut links = map::links();
-        links.retain(|link| link.leads_to(people) && link.entry.exported);
+        links.retain(|link| link.leads_to(people) && link.entry.exported && !link.lacks_condition);
         links
     });
     // `collect` needs the links of each table to be adjacent.
@@ -211,18 +215,13 @@ fn addresses_of(ids: &[Uuid]) -> Vec<(String, String)> {
 /// list among the links that it matches.
 fn export_query(mut conditions: Vec<(&Link, String)>) -> String {
     let table = catalog::open(conditions[0].0.table.oid);
-    conditions.sort_by_cached_key(|(link, _)| link.entry.columns_with(Role::Excluded).len());
+    conditions.sort_by_cached_key(|(link, _)| link.omitted_columns().len());
 
     let case = |(link, condition): &(&Link, String)| {
         // `catalog::column` raises an error if an excluded column is missing. The column may have
         // been renamed, and would otherwise be exported under its new name.
         let literal = |name: &String| quote_literal(&catalog::column(&table, name).name);
-        let excluded: Vec<_> = link
-            .entry
-            .columns_with(Role::Excluded)
-            .iter()
-            .map(literal)
-            .collect();
+        let excluded: Vec<_> = link.omitted_columns().iter().map(literal).collect();
         format!(
             "WHEN {condition} THEN ARRAY[{}]::text[]",
             excluded.join(", ")

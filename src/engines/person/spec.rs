@@ -3,7 +3,7 @@
 //!
 //! In `declare_personal_data('orders', 'buyer_id')`, `buyer_id` is called the *key column*.
 
-use crate::attachment::{argument, secrets};
+use crate::attachment::argument;
 use crate::error::{self, person as errors};
 use crate::pg::catalog::type_name;
 use pgrx::pg_sys::{self, Oid};
@@ -48,11 +48,13 @@ impl Id {
             pg_sys::UUIDOID | pg_sys::UUIDARRAYOID => Some(Id::Uuid),
             pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID => Some(Id::Integer),
             pg_sys::TEXTOID | pg_sys::VARCHAROID | pg_sys::BPCHAROID => Some(Id::Text),
-            other => type_name(other, -1)
-                .ends_with(".citext")
-                .then_some(Id::Text),
+            other => is_citext(other).then_some(Id::Text),
         }
     }
+}
+
+pub fn is_citext(base_type: Oid) -> bool {
+    type_name(base_type, -1).ends_with(".citext")
 }
 
 /// The settings of one key column. Most fields are arguments of `declare_personal_data`.
@@ -68,10 +70,10 @@ pub struct Entry {
     pub condition: Option<String>,
     pub erasure: Option<String>,
     pub stays: bool,
-    /// The exported columns that looked like secrets, such as `api_token`, when the declaration was
-    /// last made. `status()` does not report them.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub accepted: Vec<String>,
+    /// The table of people whose ids a column without a foreign key contains, schema-qualified and
+    /// quoted for SQL. Releases up to 0.13.0 did not store this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub people: Option<String>,
     /// The parent table that was passed to `declare_parent`, schema-qualified and quoted for SQL.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub parent: Option<String>,
@@ -173,16 +175,6 @@ impl Entry {
             .iter()
             .filter(|(_, roles)| roles.contains(&role));
         columns.map(|(name, _)| name.clone()).collect()
-    }
-
-    /// Returns the exported columns that may be secrets.
-    pub fn suspects(&self, table: Oid, lists: secrets::NameLists) -> Vec<String> {
-        if !self.exported || self.holds == Holds::Owned {
-            return Vec::new();
-        }
-        let mut names = secrets::suspects_by(lists, table, &self.columns_with(Role::Excluded));
-        names.retain(|name| *name != self.key());
-        names
     }
 
     pub fn is_shared(&self) -> bool {

@@ -138,6 +138,16 @@ impl<'a> Batch<'a> {
             return outcome;
         }
 
+        // The event triggers do not notice a key of another table that closes a cycle of cascades.
+        // `erases_log` shows that the policy was created without one.
+        let spec = &self.policy.spec;
+        if spec.summary.is_some()
+            && spec.erases_log
+            && policy::cascades_to_itself(self.policy.table)
+        {
+            error::raise(errors::summary_misses_cascade(&self.policy.table_name));
+        }
+
         let copies = LogCopies::of(self.policy);
         let table = Table::existing(self.policy.table);
         // An UPDATE gives a row a new `ctid`, which can be after the last locator. If the policy

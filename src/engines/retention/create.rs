@@ -4,20 +4,20 @@
 //! The log is the table that records a policy's batches, by default `retention_log`.
 
 use super::batch::Batch;
-use super::policy::{Policy, all, open, trigger_path, with_fixed_settings};
+use super::policy::{Policy, all, cascades_to_itself, open, trigger_path, with_fixed_settings};
 use super::spec::{LOG_COLUMNS, Retention, TRIGGER_PREFIX};
 use super::timestamps;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
-use crate::attachment::{check, module_script, side_tables, store};
+use crate::attachment::{check, module_script, side_tables, store, stored_rules};
 use crate::error::{self, retention as errors};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal};
-use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::trees::expression::Expression;
+use crate::pg::{query, writer};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 use serde_json::Value;
@@ -26,12 +26,14 @@ use std::collections::BTreeMap;
 const DEFAULT_LOG: &str = "retention_log";
 
 /// Creates or replaces a policy, and returns its name. `columns` is the caller's JSON argument,
-/// such as `["address"]`, from which `spec.columns` is filled.
+/// such as `["address"]`, from which `spec.columns` is filled. `may_lack_unit` says that the period
+/// looks like a number of seconds.
 pub fn create(
     table: pg_sys::Oid,
     mut spec: Retention,
     columns: Option<Value>,
     name: Option<&str>,
+    may_lack_unit: bool,
 ) -> String {
     let relation = open(table, pg_sys::AccessShareLock);
     let table_name = qualified_name(&relation);
@@ -47,7 +49,22 @@ pub fn create(
 
     let replaced = replaced_by(table, &spec);
     timestamps::refuse_if_new(&Table::existing(table), &spec, &replaced);
-    warn_of_replaced(&spec, &replaced);
+
+    let earlier = predecessors(&Table::existing(table), &spec, &replaced);
+    let is_users_call = !module_script::is_running() && !writer::is_restore(owner);
+    spec.erases_log = earlier.first().map_or(is_users_call, |old| old.erases_log);
+    if is_users_call {
+        if may_lack_unit && earlier.iter().all(|old| old.keep != spec.keep) {
+            error::raise(errors::keep_without_unit(&spec.keep));
+        }
+        refuse_to_end(&spec, &replaced);
+        if spec.summary.is_some()
+            && earlier.iter().all(|old| old.summary.is_none())
+            && cascades_to_itself(table)
+        {
+            error::raise(errors::summary_misses_cascade(&table_name));
+        }
+    }
     if spec.deletes_rows() {
         warn_of_cascades(table, &table_name);
     }
@@ -152,24 +169,36 @@ pub(super) fn policy_name(given: Option<&str>, spec: &Retention) -> String {
     }
 }
 
-/// Warns if a replaced policy had a different condition, action, age column or set of columns. The
-/// caller may have meant to add a second policy. Changing only `keep` gives no warning.
-fn warn_of_replaced(new: &Retention, replaced: &[Policy]) {
-    for Policy {
-        table_name,
-        spec: old,
-        ..
-    } in replaced
+/// Returns the earlier definitions of the policy: those that it replaces, or else the one that a
+/// migration has lost, which the call repairs.
+fn predecessors(table: &Table, spec: &Retention, replaced: &[Policy]) -> Vec<Retention> {
+    if !replaced.is_empty() {
+        return replaced.iter().map(|old| old.spec.clone()).collect();
+    }
+    let mut lost = stored_rules::definitions_named::<Retention>(&table.name, &spec.name);
+    lost.truncate(1);
+    lost
+}
+
+fn treats_same_values(one: &Retention, other: &Retention) -> bool {
+    (&one.condition, &one.action, &one.age_column, &one.summary)
+        == (
+            &other.condition,
+            &other.action,
+            &other.age_column,
+            &other.summary,
+        )
+        && one.columns.keys().eq(other.columns.keys())
+}
+
+/// Refuses an unnamed policy that would end another one. The caller probably wants both.
+fn refuse_to_end(new: &Retention, replaced: &[Policy]) {
+    if !new.is_named
+        && let Some(old) = replaced
+            .iter()
+            .find(|old| !treats_same_values(&old.spec, new))
     {
-        if (&old.condition, &old.action, &old.age_column)
-            != (&new.condition, &new.action, &new.age_column)
-            || !old.columns.keys().eq(new.columns.keys())
-        {
-            let name = &old.name;
-            warning!(
-                "this replaces retention policy \"{name}\" of {table_name}, which had another condition or other columns: give each policy its own name to keep both"
-            );
-        }
+        error::raise(errors::ends_other_policy(&old.table_name, &old.spec.name));
     }
 }
 

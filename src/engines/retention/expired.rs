@@ -2,9 +2,9 @@
 //!
 //! A retention policy clears `visits.address` after 7 days, but the audit entry of the INSERT still
 //! has the address. The check searches a sample of the log for such entries, if they are erasable,
-//! and suggests a call of `erase_audit_record`.
+//! and suggests a statement that erases them.
 //!
-//! That call erases all entries under a key, and several rows may have had the key in turn, its
+//! That statement erases all entries that it sees under a key, and several rows may have had the key in turn, its
 //! *holders*. So a key is reported only if each holder has expired values, and none has moved to
 //! another key. A deleted holder is judged by its last values: a document that was in the trash
 //! last year, and is deleted by mistake today, has not expired.
@@ -34,7 +34,7 @@ use std::collections::{HashMap, HashSet};
 const PERCENT: &str = "
 SELECT least(100, 100.0 * 200 * current_setting('block_size')::int / greatest(pg_relation_size($1::oid), 1))::float8";
 
-/// Lists the keys whose erasable entries have expired values. The sample only selects the keys `k` to
+/// Lists the keys whose erasable entries have expired values, with the ids of their entries. The sample only selects the keys `k` to
 /// examine, and the entries of each are then read once. A DELETE ends the entries of a holder `h`.
 ///
 /// `s` sums up a holder's entries. A policy's own entries are recognizable, because their old row
@@ -42,7 +42,7 @@ SELECT least(100, 100.0 * 200 * current_setting('block_size')::int / greatest(pg
 /// columns that are only in its new row (`replaced`). This also finds rows that were deleted by
 /// cascade, and needs neither the parent's entries nor the policy's current definition.
 const EXPIRED_KEYS: &str = "
-SELECT k.key FROM (
+SELECT k.key, ARRAY(SELECT <entry_id>::text FROM <log> l WHERE <key_column> = k.id AND CASE WHEN <is_own> THEN true END) FROM (
     SELECT DISTINCT <key>, <key_column> FROM <log> l<sample>, <images>
     WHERE CASE WHEN <is_own> AND jsonb_typeof(image) = 'object' THEN <is_candidate> END OFFSET 0) k (key, id)
 WHERE CASE WHEN (
@@ -115,7 +115,7 @@ fn search(table: Oid, policies: &[&Policy]) -> Option<Finding> {
     let logs = audited.searchable();
     // Report nothing while a legal hold defers erasures, because the suggested call could not erase
     // the values yet.
-    if logs.iter().any(LoggedTable::defers_erasure) {
+    if logs.iter().any(LoggedTable::postpones_erasure) {
         return None;
     }
 
@@ -131,8 +131,9 @@ fn search(table: Oid, policies: &[&Policy]) -> Option<Finding> {
 
         let all = expired_keys_query(policies, table, logged, "")?;
         let call = format!(
-            "community_core.erase_audit_record({}, k.key)",
-            audited.root().as_ref().unwrap_or(&audited).table.literal()
+            "community_core.erase_audit_record_entries({}, k.key, {}, k.entries)",
+            audited.root().as_ref().unwrap_or(&audited).table.literal(),
+            logged.log().literal()
         );
         if rows == 0 {
             return None;
@@ -142,7 +143,7 @@ fn search(table: Oid, policies: &[&Policy]) -> Option<Finding> {
             "expired values of at least {rows} rows stay in the log of {}",
             table.name
         );
-        let erase = format!("SELECT sum(e.erased) FROM ({all}) k (key), {call} e");
+        let erase = format!("SELECT sum({call}) FROM ({all}) k (key, entries)");
         Some(Finding::warning(&table.name, detail).with_fix(Fix::repair("to erase them", erase)))
     })
 }

@@ -3,12 +3,13 @@
 
 use super::create::policy_name;
 use super::log_copies::ERASE_LOG;
-use super::policy::trigger_path;
+use super::policy::{cascades_to_itself, trigger_path};
 use super::spec::{LOG_COLUMNS, Retention, TRIGGER_PREFIX};
 use crate::attachment::feature::{
     CascadeAction, Engine, FeatureHooks, FeatureSpec, RelationPattern,
 };
 use crate::attachment::literal::{document, nullable};
+use crate::attachment::module_script;
 use crate::attachment::names::NameResolver;
 use crate::attachment::names::parse_expression;
 use crate::attachment::problem::{ProblemCollector, ProblemLevel, accepts_type};
@@ -18,8 +19,8 @@ use crate::error::retention as errors;
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{self, quote_literal};
 use crate::pg::owner_rights::as_owner;
-use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use crate::pg::{query, writer};
 use pgrx::pg_sys::{DATEOID, TIMESTAMPOID, TIMESTAMPTZOID};
 
 const FUNCTION: &str = "retention_policy";
@@ -150,6 +151,17 @@ impl FeatureHooks for Retention {
 
 impl Retention {
     fn check_summary(&self, check: &mut ProblemCollector, summary: &Table) {
+        // A restore adds the foreign keys after the policy, which an earlier release may have
+        // accepted. `create` refuses a new policy itself.
+        if !check.is_creating && cascades_to_itself(check.table.oid) {
+            let refusal = errors::summary_misses_cascade(&check.table.name.to_string());
+            if writer::is_restore(check.table.owner) || module_script::is_running() {
+                check.add_message(refusal.message().to_owned(), ProblemLevel::Warns);
+            } else {
+                check.refuse(refusal);
+            }
+        }
+
         check.expect_insert_privilege(summary);
         check.expect_insertable(
             summary,

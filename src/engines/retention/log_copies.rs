@@ -1,5 +1,6 @@
-//! Implements the option `erase_log`: when a retention policy deletes or updates rows of an audited
-//! table, their values are also erased from the audit log, if its entries are erasable.
+//! When a retention policy deletes or updates rows of an audited table, their values are also erased
+//! from the audit log, if its entries are erasable. The option `erase_log` overrules the policy's
+//! stored default.
 //!
 //! If deleting from `orders` cascades to `order_items`, the items' logged values are erased too,
 //! provided that both tables have the same owner. Rows are passed as locators: texts that begin
@@ -17,14 +18,16 @@ use crate::pg::catalog::lookup;
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{self};
 use crate::pg::query;
+use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
+use pgrx::PgSqlErrorCode;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
 pub const ERASE_LOG: OptionDefinition = OptionDefinition {
     name: "erase_log",
     accepts: "on or off",
-    default: Some("off"),
-    description: "Makes the table's retention policies also erase each processed row's values from the audit log, if its entries are erasable.",
+    default: None,
+    description: "With on, the table's retention policies erase each processed row's whole history from the audit log, and with off nothing. Without the option, a policy erases the entries that have its expired values, unless a module or a release before 0.14.0 created it.",
     applies: store::has::<Retention>,
     parse: |value| match value.trim().to_lowercase().as_str() {
         "on" | "true" | "yes" | "1" => Some("on".to_owned()),
@@ -102,17 +105,23 @@ pub struct LogCopies {
     /// All tables whose audit entries are erasable, or none if `erase_log` is off.
     audited: Vec<Oid>,
     cascades: Vec<Cascade>,
+    /// The option is unset. The rows are then processed even if their copies cannot be erased.
+    is_default: bool,
+    /// Limits the erasure to the entries with former values of these columns.
+    columns: Option<Vec<String>>,
 }
 
 impl LogCopies {
     pub fn of(policy: &Policy) -> LogCopies {
-        if ERASE_LOG.value(policy.table).as_deref() != Some("on") {
+        let option = ERASE_LOG.value(policy.table);
+        let is_default = option.is_none();
+        if !option.map_or(policy.spec.erases_log, |value| value == "on") {
             return LogCopies::default();
         }
 
         let audited = AuditedTable::tables();
         let mut cascades = Vec::new();
-        if policy.spec.deletes_rows() {
+        if policy.spec.deletes_rows() && !audited.is_empty() {
             let owner = Table::existing(policy.table).owner;
             cascades = Cascade::leading_to(&audited, owner);
         }
@@ -121,6 +130,9 @@ impl LogCopies {
             deletes_rows: policy.spec.deletes_rows(),
             audited,
             cascades,
+            is_default,
+            columns: (is_default && !policy.spec.deletes_rows())
+                .then(|| policy.spec.columns.keys().cloned().collect()),
         }
     }
 
@@ -149,7 +161,14 @@ impl LogCopies {
                 let live = live::rows(&audited.table, &treated, Vec::new());
                 treated.retain(|key| !live.contains_key(key));
             }
-            audited.erase(&treated);
+            let erase = || audited.erase(&treated, self.columns.as_deref());
+            if !self.is_default {
+                erase();
+            } else if let Err(failure) = attempt(erase)
+                && sql_error_code(&failure) != PgSqlErrorCode::ERRCODE_INSUFFICIENT_PRIVILEGE
+            {
+                failure.rethrow();
+            }
         }
         result
     }

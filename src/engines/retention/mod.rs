@@ -34,7 +34,8 @@ use policy::with_fixed_settings;
 use serde_json::json;
 use std::collections::BTreeMap;
 
-const MICROSECONDS_PER_HOUR: i64 = 3_600_000_000;
+/// In microseconds.
+const MINUTE: i64 = 60_000_000;
 
 #[pg_extern]
 fn create_retention_policy(
@@ -57,11 +58,8 @@ fn create_retention_policy(
     if months.min(days) < 0 || micros < 0 || (months, days, micros) == (0, 0, 0) {
         error::raise(errors::keep_nothing(&keep));
     }
-    if (months, days) == (0, 0) && micros < MICROSECONDS_PER_HOUR {
-        warning!(
-            "rows are kept for only {keep}: a number without a unit means seconds, so write days as '30 days'"
-        );
-    }
+    // PostgreSQL reads `'30'` and `'3650'` as seconds.
+    let may_lack_unit = (months, days) == (0, 0) && (micros < 10 * MINUTE || micros % MINUTE != 0);
 
     let spec = Retention {
         name: String::new(),
@@ -74,6 +72,7 @@ fn create_retention_policy(
         log: required(log, "log").to_owned(),
         log_schema: None,
         is_named: name.0.is_some(),
+        erases_log: false,
     };
     let columns = columns.map(|columns| columns.0);
     create::create(
@@ -81,6 +80,7 @@ fn create_retention_policy(
         spec,
         columns,
         name.0.as_deref(),
+        may_lack_unit,
     )
 }
 

@@ -91,3 +91,9 @@ pub fn with_fixed_settings<T>(work: impl FnOnce() -> T) -> T {
     ];
     with_settings(&settings, work)
 }
+
+/// Checks whether deleting a row can delete others of the same table, as a comment's replies.
+pub fn cascades_to_itself(table: pg_sys::Oid) -> bool {
+    let mut reached = catalog::constraints::cascade_targets(table).into_iter();
+    reached.any(|other| other == table || catalog::lookup::ancestors(other).contains(&table))
+}

@@ -45,6 +45,10 @@ pub struct Retention {
     /// An unnamed policy is also replaced by an unnamed one with the same action and age column.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_named: bool,
+    /// The policy erases the copies in the audit log unless the table has the option `erase_log`. It
+    /// is set at the first creation, except by a module. Releases up to 0.13.0 did not store this.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub erases_log: bool,
 }
 
 impl Retention {

@@ -96,13 +96,18 @@ fn with_notes<T>(table: &PgRelation, work: impl FnOnce(&mut Notes, StatementWrit
     })
 }
 
+/// Checks whether an AFTER DELETE row trigger fires because an UPDATE has moved the row to another
+/// partition.
+pub fn is_move(trigger: &PgTrigger) -> bool {
+    let row = trigger.trigger_data().tg_trigtuple;
+    // SAFETY: a row trigger has its row as a heap tuple, and a statement trigger has NULL there.
+    !row.is_null() && unsafe { (*(*row).t_data).t_ctid.ip_posid == MOVED }
+}
+
 fn note_if_moved(trigger: &PgTrigger, partition: &PgRelation) {
     let data = trigger.trigger_data();
-    // SAFETY: a row trigger has its row as a heap tuple, and in a slot of the partition.
-    let row = unsafe {
-        let is_moved = (*(*data.tg_trigtuple).t_data).t_ctid.ip_posid == MOVED;
-        is_moved.then(|| hash(partition, data.tg_trigslot))
-    };
+    // SAFETY: a row trigger has its row in a slot of the partition.
+    let row = is_move(trigger).then(|| unsafe { hash(partition, data.tg_trigslot) });
     if let Some(row) = row {
         with_notes(partition, |notes, write| {
             notes.moved.entry(write).or_default().insert(row)

@@ -26,8 +26,7 @@ SET community_core.follow_ddl = off;
 ALTER TABLE devices ADD PushToken text, ADD PageToken text;
 RESET community_core.follow_ddl;
 SET SESSION AUTHORIZATION :"owner";
-SELECT test.equal(test.warned(), 'warn attachment public.devices personal data person, '
-                                 'warn audit_secret public.devices.pagetoken, warn audit_secret public.devices.pushtoken');
+SELECT test.equal(test.warned(), 'warn audit_secret public.devices.pagetoken, warn audit_secret public.devices.pushtoken');
 SELECT declare_personal_data('devices', 'person', exclude => '{pushtoken}');
 SELECT test.offered(hint, 'accepted') FROM test.warnings WHERE object ~ 'pagetoken' \gexec
 SELECT test.equal(excluded, '{pushtoken}', 'a repeated call keeps an accepted column') FROM audit_tables('{devices}');

@@ -2,6 +2,7 @@
 \ir ../session.sql
 \ir ../engines.sql
 SELECT test.prepare(e, false), test.commits(format('ALTER SCHEMA app RENAME TO %I', 'of_' || name)) FROM test.engine e;
+SELECT community_core.declare_personal_data('of_benchmark.other', 'user_id', holds => 'nobody');
 
 -- Gives the tables their first rows again, and probes each engine.
 CREATE PROCEDURE test.probe_all(truncates boolean) LANGUAGE plpgsql AS $$

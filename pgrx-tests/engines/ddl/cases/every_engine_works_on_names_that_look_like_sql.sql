@@ -48,6 +48,7 @@ SELECT test.equal(count(*), 1) FROM undo_transaction(:'people_table', :'entry');
 SELECT test.equal(audit_row_at(:'people_table', '1', now()) ->> :'note', 'person 1');
 SELECT test.equal(restore_row(:'people_table', '1', :'entry') ->> :'note', 'wrong');
 SELECT test.equal(count(*), 10) FROM audit_table_at(:'item_table', now());
+SELECT declare_personal_data('consents', 'user_id', exported => false), declare_personal_data(:'match_table', :'who', exported => false);
 SELECT test.equal(count(*), 2) FROM export_person_of(:'people_table', '2');
 DELETE FROM :"people" WHERE :"id" = 2;
 SELECT test.equal(count(*), 0) FROM verify_erasure(:'people_table', '2', '{person 2}') WHERE found_in <> 'table';

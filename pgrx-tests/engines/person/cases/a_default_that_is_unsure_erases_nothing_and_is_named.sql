@@ -29,7 +29,7 @@ INSERT INTO comments VALUES (1, 1, 'comment');
 INSERT INTO versions VALUES (1, 1, 'version');
 INSERT INTO sessions VALUES (1, 1, 'login');
 INSERT INTO devices VALUES (1, 1, 'device');
-SELECT test.equal(string_agg(data ->> 'body', ' '), 'comment ticket') FROM export_person_of('users', '1');
+SELECT test.fails($$SELECT export_person_of('users', '1')$$, '55000', 'comments.created_by.*tickets.owner_id');
 BEGIN;
 UPDATE tickets SET owner_id = NULL;
 DELETE FROM versions;

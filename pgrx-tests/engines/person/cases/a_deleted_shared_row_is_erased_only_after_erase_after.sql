@@ -4,7 +4,7 @@
 CREATE TABLE articles (id int PRIMARY KEY, author_id int, body text);
 CREATE TABLE sections (id int PRIMARY KEY, article_id int NOT NULL REFERENCES articles ON DELETE CASCADE, body text);
 SELECT audit_changes('articles', erasable => true), audit_changes('sections', erasable => true);
-SELECT declare_rows('articles', 'author_id', 'shared'), declare_rows('sections', 'article_id', 'shared');
+SELECT declare_rows('articles', 'author_id', 'shared'), declare_rows('sections', 'article_id', 'shared'), declare_rows('pages', 'diary_id', 'own');
 CREATE VIEW test.quinces AS SELECT count(*) AS entries FROM audit_log WHERE concat(old_data, new_data) LIKE '%on quinces%';
 SELECT test.join(1, 'ada');
 INSERT INTO articles VALUES (1, 1, 'on quinces');

@@ -28,7 +28,7 @@ INSERT INTO notes VALUES (1, 4, 1), (2, 7, 1);
 INSERT INTO actions VALUES (1, NULL, NULL, 4, '1'), (2, 4, 2, 7, '1'), (3, 7, 1, 4, '2');
 
 SELECT hint FROM test.asked \gexec
-SELECT test.equal(test.exported('notes'), '1,2'), test.equal(array_agg(object), '{public.notes.object_id}') FROM test.asked;
+SELECT test.fails($$SELECT test.exported('notes')$$, '55000', 'content_type_id = 4'), test.equal(array_agg(object), '{public.notes.object_id}') FROM test.asked;
 SELECT test.offered(hint, 1) FROM test.asked \gexec
 SELECT declare_rows('notes', 'object_id', 'own');
 SELECT test.equal(test.exported('notes'), '1'), test.equal(count(*), 0, 'warnings with the condition') FROM test.asked;

@@ -31,17 +31,18 @@ SELECT test.equal(string_agg(name[1], ' ' ORDER BY name[1] COLLATE "C"), 'api_to
                   'complaints.created_by likes.user_id matches.other_id matches.user_id plans.owner_id', 'nothing is settled')
 FROM test.questions, regexp_matches(detail, 'public\.(\w+\.\w+)', 'g') name;
 SELECT hint FROM test.questions \gexec
-SELECT test.equal(test.exported('1'), 'ada');
+SELECT test.fails($$SELECT test.exported('1')$$, '55000', '');
 DELETE FROM cards;
 SELECT erase_person('users', '1');
 SELECT test.equal(count(*), 6) FROM audit_log WHERE new_data ->> 'body' = 'other';
-SELECT test.equal(texts, 'other plan') FROM test.logged;
+SELECT test.equal(texts, 'other plan token') FROM test.logged;
 SELECT test.holds(test.remains('1') ~ 'likes.liked_id key 1', test.remains('1'));
 
 -- The answer for a polymorphic key exports no row of another, and no line offers the chosen person's key.
 ALTER TABLE "odd */ notes" RENAME TO notes;
-SELECT declare_rows(t, c, 'own') FROM test.lines WHERE t || c ~ 'plans|liked_id|notes';
+SELECT declare_rows(t, c, 'own') FROM test.lines WHERE t || c ~ 'liked_id|notes';
+SELECT substring(hint FROM 'if the rows are the person''s: ([^\n]*?); otherwise') FROM test.questions \gexec
 SELECT test.equal(count(*), 0, 'offers of liked_id') FROM test.lines WHERE c || note ~ 'liked_id';
-SELECT test.equal(test.exported('1'), 'ada plan');
 SELECT declare_rows(t, c, 'no') FROM test.lines;
+SELECT test.equal(test.exported('1'), 'ada plan');
 SELECT test.equal(string_agg(detail, '; '), NULL) FROM test.questions;

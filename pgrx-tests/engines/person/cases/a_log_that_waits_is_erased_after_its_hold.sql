@@ -6,6 +6,7 @@ CREATE TABLE payouts (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE
 CREATE TABLE visits (id int PRIMARY KEY, made_on date, body text);
 CREATE TABLE drafts (id int PRIMARY KEY, account uuid REFERENCES auth.users ON DELETE CASCADE, body text);
 \ir ../logged.sql
+SELECT declare_rows('payouts', 'user_id', 'own');
 SELECT create_retention_policy('visits', 'made_on', '30 days', 'delete'), set_option('visits', 'erase_log', 'on');
 INSERT INTO users VALUES (1), (2);
 INSERT INTO auth.users (id) VALUES (test.id(1));

@@ -9,6 +9,6 @@ SELECT test.holds(detail ~ 'invited_by', detail) FROM community_core.status() WH
 SELECT community_core.declare_rows('members', 'invited_by', 'own');
 SELECT test.equal(count(*), 2, 'rows exported'), test.holds(NOT bool_or(data ? 'passwordHash')) FROM community_core.export_person_of('members', '1');
 
--- An `exclude` that names other columns does not silence the warning.
-\set said `psql -qXAt -c "SELECT community_core.declare_personal_data('members', 'id', exclude => '{invited_by}')" 2>&1`
-SELECT test.holds(:'said' ~ 'look like secrets: passwordHash', :'said');
+-- An `exclude` that names other columns does not reveal the secret.
+SELECT community_core.declare_personal_data('members', 'id', exclude => '{invited_by}');
+SELECT test.equal(data, '{"id": 2}') FROM community_core.export_person_of('members', '2');

@@ -26,7 +26,7 @@ SELECT test.equal(test.exported('pages'), '1'), test.equal(count(*), 0, 'warning
 -- For another parent, the unchanged hint decides nothing, and each of its choices ends the warning.
 SELECT declare_parent('files', 'record_id', 'pages');
 SELECT hint FROM test.asked \gexec
-SELECT test.equal(test.exported('files'), '1,2'), test.equal(array_agg(object), '{public.files.record_id}') FROM test.asked;
+SELECT test.fails($$SELECT test.exported('files')$$, '55000', 'record_id is polymorphic'), test.equal(array_agg(object), '{public.files.record_id}') FROM test.asked;
 BEGIN;
 SELECT test.offered(hint, 2) FROM test.asked \gexec
 SELECT test.equal(test.exported('files'), '1,2'), test.equal(count(*), 0, 'warnings if all rows count') FROM test.asked;

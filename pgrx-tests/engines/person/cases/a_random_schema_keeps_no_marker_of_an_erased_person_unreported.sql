@@ -22,10 +22,12 @@ BEGIN
             PERFORM declare_people(name::regclass), test.erase_at_commit();
         ELSIF link = 'declared' THEN
             PERFORM declare_parent(name::regclass, 'up', format('round_%s.t%s', round, parent)::regclass);
-        ELSIF link IN ('NO ACTION', 'RESTRICT') AND parent > 0 THEN
-            -- Such a nullable key makes no default child.
+        ELSIF link IN ('NO ACTION', 'RESTRICT') THEN
+            -- Such a nullable key needs an answer.
             PERFORM declare_rows(name::regclass, 'up', 'own');
             link := 'declared';
+        ELSIF link = 'SET NULL' AND parent = 0 THEN
+            PERFORM declare_rows(name::regclass, 'up', 'own');
         END IF;
         EXECUTE format($i$INSERT INTO %s SELECT n, n, format('mark-%s-%%s', n) FROM generate_series(1, 3) n$i$, name, round);
         INSERT INTO test.drawn VALUES (round, number, parent, link, name);

@@ -10,7 +10,7 @@ INSERT INTO users VALUES (1, 'Ann'), (2, 'Bob');
 INSERT INTO salaries VALUES (2, 'Bob'), (1, 'Ann');
 INSERT INTO posts VALUES (1, 1, 1, 'Ann'), (2, 2, 1, 'Bob'), (3, 1, 1, 'handed on');
 SELECT audit_tables();
-SELECT declare_people('users');
+SELECT declare_people('users'), declare_rows('posts', 'user_id', 'own');
 SELECT test.erase_at_commit();
 CREATE VIEW logged AS
 SELECT table_name, coalesce(new_data, old_data) ->> 'body' AS body FROM public_audit.audit_log ORDER BY id;

@@ -6,6 +6,7 @@ CREATE TABLE projects (id int PRIMARY KEY, owner_id int REFERENCES users ON DELE
 CREATE TABLE tasks (id int PRIMARY KEY, project_id int REFERENCES projects ON DELETE CASCADE, body text);
 CREATE TABLE patients (id int PRIMARY KEY, created_by int REFERENCES users ON DELETE SET NULL, body text);
 \ir ../logged.sql
+SELECT declare_rows('projects', 'owner_id', 'own');
 SELECT declare_personal_data('tasks', 'project_id', holds => 'parent'), set_option('projects', 'record', 'changes');
 SELECT test.holds(detail ~ 'patients.created_by may name') FROM test.questions;
 INSERT INTO users VALUES (1), (2);

@@ -19,6 +19,7 @@ INSERT INTO addresses VALUES (1, 'former'), (2, 'home'), (3, 'shared'), (4, 'bob
 INSERT INTO orders VALUES (1, 1, 1), (2, 1, 3), (3, 2, 3), (4, 2, 4), (5, 3, 5);
 INSERT INTO deliveries VALUES (1, 1, 'door');
 UPDATE orders SET address_id = 2 WHERE id = 1;
+SELECT declare_rows('deliveries', 'order_id', 'no');
 SELECT test.equal(test.exported('1'), 'home shared');
 
 UPDATE deliveries SET body = '';

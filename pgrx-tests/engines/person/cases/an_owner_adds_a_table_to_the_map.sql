@@ -54,7 +54,7 @@ GRANT USAGE ON SCHEMA community_core TO shop_owner;
 GRANT EXECUTE ON FUNCTION community_core.declare_personal_data, community_core.undeclare_personal_data, community_core.personal_data_entry TO shop_owner;
 SET ROLE shop_owner;
 SELECT community_core.undeclare_personal_data('orders', 'customer');
-SELECT community_core.declare_personal_data('orders', 'customer', exclude => '{id}');
+SELECT community_core.declare_personal_data('orders', 'customer', exclude => '{id}', covers => '{password}');
 RESET ROLE;
 SELECT test.equal(rows, '{"password": "secret"}') FROM exported;
 ROLLBACK;

@@ -20,6 +20,7 @@ SELECT test.fails($$SELECT declare_rows('posts', 'user_id', 'yes')$$, '22023'),
        test.fails($$SELECT declare_rows('tags', 'post_id', 'own')$$, '22023', 'declare_parent');
 SELECT declare_parent('tags', 'post_id', 'posts');
 SELECT declare_rows('tags', 'post_id', 'shared'), declare_rows('files', 'owner_id', 'own'), declare_rows('posts', 'user_id', 'own');
+SELECT declare_rows('polls', 'posts.poll_id', 'no');
 SELECT test.equal(test.exported('1'), 'file post tag');
 SELECT test.equal(exclude, '{api_token}') FROM personal_data() WHERE table_name = 'public.posts';
 

@@ -6,7 +6,7 @@ CREATE TABLE members (id bigint PRIMARY KEY, name text UNIQUE, password_hash tex
 CREATE TABLE notes (id int PRIMARY KEY, member_id int REFERENCES members ON DELETE CASCADE, body text);
 CREATE TABLE files (note_id int REFERENCES notes ON DELETE CASCADE, body text);
 CREATE TABLE messages (sender bigint REFERENCES members, recipient bigint REFERENCES members, body text);
-CREATE TABLE aliases (member text REFERENCES members (name), body text);
+CREATE TABLE aliases (member text NOT NULL REFERENCES members (name), body text);
 CREATE TABLE visits (member_id bigint, body text);
 INSERT INTO members VALUES (42, 'Ada', 'x', NULL), (5000000000, 'Bob', 'y', 42);
 INSERT INTO notes VALUES (1, 42, 'note');
@@ -24,6 +24,9 @@ SELECT test.equal(string_agg(format('%s.%s %s %s', substr(table_name, 8), column
                   'aliases.member t {}, files.note_id f {}, members.id t {password_hash}, members.invited_by f {password_hash}, '
                   'messages.recipient f {}, messages.sender f {}, notes.member_id t {}')
 FROM community_core.declare_people('members');
+SELECT test.fails($$SELECT exported('members', '42')$$, '55000', 'visits.member_id.*messages.*files');
+SELECT community_core.declare_rows('messages', 'sender', 'no'), community_core.declare_rows('files', 'note_id', 'no'),
+       community_core.declare_personal_data('visits', 'member_id', exported => false);
 SELECT test.equal(exported('members', ' 042'), 'alias Ada note'), test.equal(exported('members', '5000000000'), 'of Bob Bob'),
        test.equal(exported('members', '7'), NULL), test.fails($$SELECT exported('members', 'Ada')$$, '22P02');
 SELECT test.holds(NOT bool_or(data ? 'password_hash')) FROM community_core.export_person_of('members', '42');
@@ -31,17 +34,18 @@ SELECT test.holds(NOT bool_or(data ? 'password_hash')) FROM community_core.expor
 -- The owner decides, and a later table needs no call.
 SELECT community_core.declare_personal_data('messages', 'sender'), community_core.declare_personal_data('visits', 'member_id'),
        community_core.declare_personal_data('files', 'note_id', holds => 'parent');
-CREATE TABLE wishes (member_id bigint REFERENCES members, body text);
+CREATE TABLE wishes (member_id bigint NOT NULL REFERENCES members, body text);
 INSERT INTO wishes VALUES (42, 'wish');
 ALTER TABLE members RENAME id TO number;
 SELECT test.equal(exported('members', '42'), 'alias file Ada sent note visit wish');
 SELECT test.equal(count(*), 0, 'attachment warnings') FROM community_core.status() WHERE check_name = 'attachment';
 
 -- An application belongs to the login that sent it, and not to the member who approved it.
-CREATE TABLE logins (id int PRIMARY KEY, member_id bigint UNIQUE REFERENCES members);
+CREATE TABLE logins (id int PRIMARY KEY, member_id bigint NOT NULL UNIQUE REFERENCES members);
 CREATE TABLE applications (login_id int REFERENCES logins, approved_by bigint REFERENCES members);
 SELECT test.equal(count(*), 2, 'links of applications that are not exported')
 FROM community_core.personal_data() WHERE table_name = 'public.applications' AND NOT exported;
+SELECT community_core.declare_rows('applications', 'login_id', 'own');
 
 -- Other tables of people have the same ids.
 CREATE TABLE staff (id int PRIMARY KEY, name text);
@@ -57,10 +61,9 @@ SELECT community_core.declare_personal_data('stays', 'guest_id');
 SELECT test.equal(exported('staff', '42'), 'Eve'), test.equal(exported('guests', test.id(1)::text), 'Gus stay'),
        test.equal(exported('handles', 'a"\'), 'Hal'), test.equal(exported('handles', 'a"\b'), NULL);
 SELECT test.equal(count(*), 0, 'rows exported for an account with the id of a guest') FROM community_core.export_person(test.id(1));
-SELECT test.equal(count(*), 0, 'the name decides') FROM community_core.status() WHERE check_name = 'attachment';
+SELECT test.equal(count(*), 0, 'attachment warnings') FROM community_core.status() WHERE check_name = 'attachment';
 ALTER TABLE visits RENAME member_id TO caller_id;
-SELECT test.holds(string_agg(object || detail, '') ~ '^public.visits.*leads to no person', 'a number without a foreign key')
-FROM community_core.status() WHERE check_name = 'attachment';
+SELECT test.equal(exported('members', '42'), 'alias file Ada sent note visit wish', 'the declaration has stored its people');
 
 BEGIN;
 CREATE ROLE support_desk;
@@ -71,7 +74,7 @@ SELECT test.fails($$SELECT exported('members', '42')$$, '42501');
 RESET ROLE;
 GRANT EXECUTE ON FUNCTION community_core.export_person_of TO support_desk;
 SET ROLE support_desk;
-SELECT test.equal(exported('members', '42'), 'alias file Ada sent note', 'without the table of another owner');
+SELECT test.equal(exported('members', '42'), 'alias file Ada sent note visit', 'without the table of another owner');
 ROLLBACK;
 
 SELECT test.holds(community_core.undeclare_people('staff')), test.holds(NOT community_core.undeclare_people('staff'));

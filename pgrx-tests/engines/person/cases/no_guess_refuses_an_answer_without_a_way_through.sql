@@ -15,7 +15,6 @@ INSERT INTO comments VALUES (1, 1, 'wren');
 UPDATE comments SET telegram_user_id = NULL;
 CREATE FUNCTION exported(name text) RETURNS text
 RETURN (SELECT string_agg(data ->> 'id', ' ') FROM export_person_of('people', '1') WHERE table_name = 'public.' || name);
-SELECT test.equal(exported('comments'), '1');
 
 -- Only user_id is a person's id whatever the other tables are. This column has the ids of billing_accounts.
 CREATE TABLE billing_accounts (id int PRIMARY KEY);
@@ -33,5 +32,6 @@ SELECT 'SELECT ' || substring(:'said' FROM 'community_core.declare_personal_data
 SELECT declare_rows('items', 'order_id', 'shared');
 SELECT test.equal(exported('items'), '1', 'the items with her id');
 
+SELECT test.equal(exported('comments'), '1');
 SELECT erase_person('people', '1');
 SELECT test.equal(count(*), 0, 'entries with her handle') FROM public_audit.audit_log AS entry WHERE entry::text ~ 'wren';

@@ -3,6 +3,7 @@
 -- Halfway, a migration drops a personal column. No revert may bring back a string of somebody who has left. In the end,
 -- the log has no string and no actor of theirs, and all strings and actors of the others.
 -- Orders, ratings and deals have two parties, and a removal overwrites their status. A trigger overwrites the etag of pages.
+-- The items of a buyer's orders outlive the seller. Nobody answers for patients. People are reloaded, and blanked after their erasure.
 -- After each step, every entry without a string or a row of somebody who has left is unchanged.
 SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY, name text UNIQUE, email text UNIQUE, deleted_at timestamptz);
@@ -13,6 +14,10 @@ CREATE TABLE orders (id serial PRIMARY KEY, buyer_id int REFERENCES users ON DEL
 CREATE TABLE ratings (id serial PRIMARY KEY, author_id int REFERENCES users ON DELETE SET NULL, seller_id int REFERENCES users, signature text, status text);
 CREATE TABLE deals (id serial PRIMARY KEY, lender_id int REFERENCES users, borrower_id int REFERENCES users, status text);
 CREATE TABLE pages (id serial PRIMARY KEY, user_id int REFERENCES users ON DELETE SET NULL, body text, etag text);
+CREATE TABLE shops (id int PRIMARY KEY, user_id int NOT NULL UNIQUE REFERENCES users ON DELETE CASCADE);
+CREATE TABLE bookings (id serial PRIMARY KEY, guest_id int NOT NULL REFERENCES users ON DELETE CASCADE, shop_id int REFERENCES shops ON DELETE CASCADE);
+CREATE TABLE items (id serial PRIMARY KEY, booking_id int NOT NULL REFERENCES bookings ON DELETE CASCADE, title text);
+CREATE TABLE patients (id serial PRIMARY KEY, physician_id int REFERENCES users ON DELETE SET NULL, status text);
 CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN new.etag := md5(concat(old.etag, 'saved')); RETURN new; END $$;
 CREATE TRIGGER stamp BEFORE INSERT OR UPDATE ON pages FOR EACH ROW EXECUTE FUNCTION stamp();
 SELECT audit_tables();
@@ -20,6 +25,7 @@ SELECT declare_people('users');
 SELECT declare_rows('comments', 'user_id', 'shared'), declare_rows('reviews', 'user_email', 'shared');
 SELECT declare_rows('orders', 'buyer_id', 'own'), declare_rows('ratings', 'author_id', 'shared'), declare_rows('ratings', 'signature', 'personal');
 SELECT declare_rows('pages', 'user_id', 'shared'), declare_rows('pages', 'etag', 'no');
+SELECT declare_rows('bookings', 'guest_id', 'own'), declare_rows('items', 'booking_id', 'own');
 SELECT set_option('users', 'is_actor', 'on'), set_option('users', 'deleted_if', 'deleted_at IS NOT NULL');
 SELECT set_option('public_audit.audit_log', 'erase_after', '7 days'), setseed(0.153);
 \ir ../removal_functions.sql
@@ -46,6 +52,7 @@ DECLARE
     kind int;
     mistakes text[] := '{}';
     has_phones boolean := true;
+    reloaded users;
 BEGIN
     FOR step IN 1..test.short_or_long(70, 700) LOOP
         IF step = test.short_or_long(35, 350) THEN
@@ -60,7 +67,15 @@ BEGIN
             INSERT INTO test.people DEFAULT VALUES RETURNING id INTO who;
             PERFORM test.act_as(who);
             INSERT INTO users VALUES (who, test.string(who), test.string(who));
-            INSERT INTO test.own_rows VALUES ('users', who, who);
+            INSERT INTO test.own_rows VALUES ('users', who, who), ('shops', who, who);
+            IF random() < 0.4 THEN
+                COMMIT;
+                DELETE FROM users WHERE id = who RETURNING * INTO reloaded;
+                COMMIT;
+                INSERT INTO users SELECT reloaded.*;
+                PERFORM test.let_days_pass(7);
+            END IF;
+            INSERT INTO shops VALUES (who, who);
             kind := 0;
         END IF;
         SELECT max(id) INTO other FROM test.people WHERE NOT has_left AND id <> who;
@@ -76,11 +91,14 @@ BEGIN
             INSERT INTO ratings (author_id, seller_id, signature, status) VALUES (who, other, test.string(who), 'shown');
             INSERT INTO deals (lender_id, borrower_id, status) VALUES (who, other, 'open');
             INSERT INTO pages (user_id, body) VALUES (who, 'draft');
+            INSERT INTO bookings (guest_id, shop_id) VALUES (who, other);
+            INSERT INTO items (booking_id, title) VALUES (currval('bookings_id_seq'), test.string(who));
+            INSERT INTO test.own_rows VALUES ('bookings', currval('bookings_id_seq'), who), ('items', currval('items_id_seq'), who);
+            INSERT INTO patients (physician_id, status) VALUES (who, 'treated');
         WHEN 1 THEN UPDATE users SET name = test.string(who), email = test.string(who) WHERE id = who;
         WHEN 2 THEN
             UPDATE comments SET user_agent = test.string(who) WHERE user_id = who;
-            -- A personal column that is overwritten after the seller's removal would count as the seller's.
-            UPDATE ratings SET signature = test.string(who) WHERE author_id = who AND status = 'shown';
+            UPDATE ratings SET signature = test.string(who) WHERE author_id = who;
             UPDATE pages SET body = 'edit ' || step WHERE user_id = other;
         WHEN 3, 4 THEN
             DELETE FROM diaries WHERE random() < 0.5;
@@ -104,7 +122,14 @@ BEGIN
             UPDATE deals SET status = 'ended ' || step, lender_id = nullif(lender_id, who), borrower_id = nullif(borrower_id, who)
             WHERE who IN (lender_id, borrower_id);
             UPDATE pages SET user_id = NULL WHERE user_id = who;
-            IF kind = 11 THEN COMMIT; END IF;
+            UPDATE patients SET status = 'unassigned' WHERE physician_id = who;
+            UPDATE bookings SET shop_id = NULL WHERE shop_id = who AND kind = 9;
+            IF kind = 11 THEN
+                COMMIT;
+                -- Half of these jobs run only after the erasure.
+                PERFORM test.let_days_pass(7) WHERE random() < 0.5;
+                COMMIT;
+            END IF;
             DELETE FROM orders WHERE buyer_id = who;
             UPDATE ratings SET signature = NULL, seller_id = NULL WHERE author_id = who;
             UPDATE comments SET user_agent = NULL, user_id = NULL WHERE user_id = who;
@@ -122,6 +147,7 @@ BEGIN
     END LOOP;
 END $$;
 
+SELECT set_option('public_audit.audit_log', 'erase_after', '1 microsecond');
 SELECT test.let_days_pass(7);
 SELECT test.equal(min(lost::text), NULL, 'an entry of somebody else') FROM test.lost_entries AS lost;
 SELECT test.equal(string_agg(string, ' '), NULL, 'strings that are wrongly logged or wrongly erased')

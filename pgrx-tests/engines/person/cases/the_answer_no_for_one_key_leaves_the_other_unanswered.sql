@@ -24,8 +24,8 @@ UPDATE flags SET status = 'cancelled';
 SELECT erase_person('users', '1');
 COMMIT;
 
--- The status counts only through the answered seller_id. The personal note counts through both keys.
-SELECT test.equal(logged('orders'), 'bought'), test.equal(logged('offers'), 'sold, bought');
+-- The status counts only through the answered seller_id. The removal has not overwritten the personal note.
+SELECT test.equal(logged('orders'), 'bought, with a note'), test.equal(logged('offers'), 'sold, bought, with a note');
 SELECT test.equal(logged('flags'), NULL, 'entries through the only owning key');
 
 -- An answer replaces the stored default.
@@ -36,4 +36,4 @@ BEGIN;
 UPDATE orders SET status = 'cancelled' WHERE buyer_id = 3;
 SELECT erase_person('users', '3');
 COMMIT;
-SELECT test.equal(logged('orders'), 'bought');
+SELECT test.equal(logged('orders'), 'bought, with a note');

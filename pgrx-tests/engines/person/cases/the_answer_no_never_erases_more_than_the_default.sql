@@ -13,8 +13,6 @@ SELECT 't' || row_number() OVER () AS name, key, parent || rule AS definition
 FROM (VALUES ('user_id', 'users'), ('created_by', 'users'), ('updated_by', 'users'), ('post_id', 'posts')) AS keys (key, parent),
      unnest(ARRAY['', ' NOT NULL', ' ON DELETE CASCADE', ' ON DELETE SET NULL']) AS rule;
 SELECT format('CREATE TABLE %s (id int PRIMARY KEY, %s int REFERENCES %s)', name, key, definition) FROM test.kinds \gexec
-CREATE TABLE clicks (id int PRIMARY KEY, user_id int);
-INSERT INTO test.kinds VALUES ('clicks', 'user_id');
 CREATE TABLE lists (id int PRIMARY KEY, account uuid REFERENCES auth.users, user_id int REFERENCES users);
 SELECT audit_tables();
 SELECT declare_people('users'), test.erase_at_commit();
@@ -25,7 +23,6 @@ SELECT jsonb_object_agg(table_name, erased) AS by_default FROM erase_person('use
 ROLLBACK;
 SELECT declare_rows(name, key, 'own') FROM test.kinds;
 SELECT declare_rows(name, key, 'no') FROM test.kinds;
-SELECT test.equal(string_agg(table_name, ' '), 'public.posts public.users') FROM export_person_of('users', '1');
 SELECT test.equal(string_agg(table_name, ' ') FILTER (WHERE erased > coalesce((:'by_default'::jsonb ->> table_name)::int, 0)), NULL, 'tables that lose more'),
        test.equal(count(*) FILTER (WHERE erased = 2), 10, 'tables that still lose their deleted row')
 FROM erase_person('users', '1');
@@ -34,3 +31,6 @@ FROM erase_person('users', '1');
 SELECT declare_rows('lists', 'account', 'no');
 SELECT test.equal(string_agg(concat_ws(' ', column_name, exported, stays), ', '), 'account f t, user_id f f')
 FROM personal_data() WHERE table_name = 'public.lists';
+SELECT test.fails($$SELECT export_person_of('users', '1')$$, '55000', 'lists.user_id');
+SELECT declare_rows('lists', 'user_id', 'no');
+SELECT test.equal(string_agg(table_name, ' '), 'public.posts public.users') FROM export_person_of('users', '1');

@@ -19,10 +19,11 @@ INSERT INTO saved_stamps VALUES (1, 1);
 INSERT INTO prices VALUES (1, 'price');
 
 SELECT hint FROM status() WHERE check_name = 'personal_data' \gexec
-SELECT test.equal(count(*), 1, 'the hint decides nothing') FROM export_person_of('users', '1');
+SELECT test.fails($$SELECT export_person_of('users', '1')$$, '55000', 'letters.user_id.*excerpts');
 SELECT call[1] FROM status(), regexp_matches(hint, ': (SELECT [^;]*);', 'g') call
 WHERE call[1] ~ 'declare_parent|prices' \gexec
-SELECT declare_rows(t, c, CASE c WHEN 'user_id' THEN 'own' ELSE 'no' END) FROM test.lines;
+SELECT declare_personal_data('letters', 'quoted_user_id', holds => 'nobody');
+SELECT declare_rows(t, c, 'own') FROM test.lines;
 SELECT test.equal(count(*), 0, 'open questions') FROM status() WHERE check_name = 'personal_data';
 SELECT test.equal(count(*), 0, 'exported rows that belong to others') FROM export_person_of('users', '1') WHERE data::text ~ 'bob|price';
 DELETE FROM users WHERE id = 1;

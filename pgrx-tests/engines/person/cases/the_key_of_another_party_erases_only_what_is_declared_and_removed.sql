@@ -34,7 +34,7 @@ UPDATE community_state.waiting_erasure SET due_at = now();
 SET SESSION AUTHORIZATION :"owner";
 SELECT repeat_erasures();
 
-SELECT test.equal(logged('ratings', 'note'), 'edited, blanked and rewritten, hidden');
+SELECT test.equal(logged('ratings', 'note'), 'edited, blanked, blanked and rewritten, overwritten later, hidden');
 SELECT test.equal(logged('users', 'motto'), 'invited by Ada'), test.equal(logged('items', 'status'), 'reserved');
 
 -- Through the author's key, every former note counts.

@@ -8,7 +8,7 @@ CREATE TABLE actions (id int PRIMARY KEY, target_id int, target_ct_id int REFERE
 CREATE TABLE flags (id int PRIMARY KEY, target_id int, target_ct_id int);
 CREATE TABLE stars (id int PRIMARY KEY, item_id int, kind_id int REFERENCES django_content_type);
 CREATE TABLE notes (id int PRIMARY KEY, owner_id int, owner_type text);
-SELECT audit_tables(), declare_people('users');
+SELECT audit_tables(skip => '{django_content_type}'), declare_people('users');
 INSERT INTO django_content_type VALUES (4, 'app', 'user'), (7, 'app', 'team');
 INSERT INTO users VALUES (1);
 SELECT format('INSERT INTO %s VALUES (1, 1, 4), (2, 1, 7)', name) FROM unnest('{actions,flags,stars}'::text[]) AS name \gexec

@@ -6,7 +6,7 @@ CREATE FUNCTION count_write() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.wri
 CREATE TRIGGER count_write BEFORE UPDATE ON applicants FOR EACH ROW EXECUTE FUNCTION count_write();
 CREATE FUNCTION test.policy(stamp text, condition text DEFAULT NULL) RETURNS text LANGUAGE sql AS $$
     SELECT create_retention_policy('applicants', 'applied_on', '180 days', 'anonymize',
-        jsonb_build_object('name', 'NULL', 'anonymized_at', stamp), condition => condition)
+        jsonb_build_object('name', 'NULL', 'anonymized_at', stamp), condition => condition, name => 'anonymize')
 $$;
 CREATE VIEW warned AS SELECT hint FROM status() WHERE check_name = 'retention_due' AND detail ~ 'current time';
 

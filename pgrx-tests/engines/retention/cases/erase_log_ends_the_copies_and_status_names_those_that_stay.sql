@@ -7,12 +7,13 @@ SELECT community_core.audit_changes('trips', erasable => true), community_core.a
        community_core.audit_changes('visits', exclude => '{address}', erasable => true),
        community_core.create_retention_policy('trips', 'made_at', '30 days', 'delete'),
        community_core.create_retention_policy('visits', 'made_at', '30 days', 'null', '["address"]');
+SELECT community_core.set_option('trips', 'erase_log', 'off');
 CREATE VIEW named AS SELECT string_agg(detail, '; ') AS copies FROM community_core.status() WHERE check_name = 'retention_copies';
 CREATE VIEW logged AS SELECT string_agg(DISTINCT new_data ->> 'place', ' ') AS places FROM audit_log;
 SELECT test.equal(copies, 'copies of expired values stay in the log of public.stops, public.trips') FROM named;
 INSERT INTO trips VALUES (9, 'before', '2020-01-01');
 CALL community_core.apply_retention();
-SELECT test.equal(places, 'before', 'the option is off by default') FROM logged;
+SELECT test.equal(places, 'before', 'the option is off') FROM logged;
 
 SELECT community_core.set_option('trips', 'erase_log', 'on');
 SELECT test.equal(copies, 'copies of expired values stay in the log of public.stops') FROM named;

@@ -13,6 +13,7 @@ INSERT INTO replies VALUES (1, 1, 'cascaded'), (2, 2, 'live'), (3, 2, 'withdrawn
 UPDATE tickets SET is_closed = true;
 SELECT create_retention_policy('tickets', 'made_at', '90 days', 'delete', condition => 'is_closed'),
        create_retention_policy('tickets', 'made_at', '7 days', 'null', '["body"]');
+SELECT set_option('tickets', 'erase_log', 'off');
 CALL apply_retention();
 DELETE FROM replies WHERE id = 3;
 DELETE FROM tickets WHERE id = 3;

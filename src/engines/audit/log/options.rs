@@ -7,7 +7,7 @@
 
 use super::note::{self, NoteEvent, Terms};
 use super::proof::pruned_ranges::PruningHistory;
-use super::removal::waiting;
+use super::removal::queue::waiting;
 use super::sealing::{lane, seal};
 use super::setup::auditor;
 use super::{LANES, Log, accepted, name_list};

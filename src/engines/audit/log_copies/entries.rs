@@ -44,8 +44,8 @@ impl LastValues {
         }
     }
 
-    pub fn json(&self) -> String {
-        image::json(&self.0)
+    pub fn get(&self, column: &str) -> Option<&String> {
+        self.0.get(column)
     }
 }
 

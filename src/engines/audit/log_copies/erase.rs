@@ -9,13 +9,14 @@ use crate::engines::audit::log::access;
 use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::note::GapCause;
 use crate::engines::audit::log::removal::subjects::ErasureSubjects;
-use crate::engines::audit::log::removal::{erase::erase_subjects, postponed};
+use crate::engines::audit::log::removal::{erase::erase_subjects, queue::postponed};
 use crate::engines::audit::log::sealing::{seal, stamps};
 use crate::engines::audit::log::{Log, personal};
 use crate::engines::audit::log_copies::last_rows::LastRows;
-use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::engines::audit::log_copies::logged_table::{LoggedTable, NOW};
 use crate::engines::audit::log_copies::repetition;
-use crate::engines::audit::log_copies::{earlier, entries};
+use crate::engines::audit::log_copies::{earlier, entries, live};
+use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::timeline::Timeline;
 use crate::pg::catalog;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
@@ -32,6 +33,61 @@ pub enum KeyHolders {
     Last,
 }
 
+/// Which of the rows' entries are erased.
+#[derive(Clone, Copy)]
+pub enum EntryChoice<'a> {
+    All,
+    /// Those with these ids, and those that the rows had under an earlier primary key.
+    Listed(&'a [String]),
+    /// Those in which one of these columns has a value that the live row lacks.
+    WithFormerValues(&'a [String]),
+}
+
+impl EntryChoice<'_> {
+    /// Returns the ids of the entries under `keys` that lack the values of `WithFormerValues`.
+    fn others(self, logged: &LoggedTable, table: Oid, keys: &[String]) -> HashSet<String> {
+        let mut others = HashSet::new();
+        let EntryChoice::WithFormerValues(columns) = self else {
+            return others;
+        };
+        let live = live::rows(&Table::existing(table), keys, columns.to_vec());
+        let has_former_value = |key: &String, entry: &LogEntry, column: &String| {
+            let present = live.get(key).and_then(|row| row.get(column));
+            let names = logged.timeline().columns.all_names(column, NOW);
+            let images = entry.old.iter().chain(&entry.new);
+            let mut values =
+                images.flat_map(|image| names.iter().filter_map(|name| image.get(name)));
+            values.any(|value| value != "null" && Some(value) != present)
+        };
+
+        for batch in keys.chunks(200) {
+            let mut by_key = entries::read(logged, batch);
+            for (key, own) in batch.iter().filter_map(|key| by_key.remove_entry(key)) {
+                let is_chosen = |entry: &LogEntry| {
+                    columns
+                        .iter()
+                        .any(|column| has_former_value(&key, entry, column))
+                };
+                let unchosen = own.iter().filter(|entry| !is_chosen(entry));
+                others.extend(unchosen.map(|entry| entry.id.clone()));
+            }
+        }
+        others
+    }
+}
+
+/// Erases those of a row's entries in `log` whose ids are listed, and returns their number. The hint
+/// for expired values uses this, because a new row may take the key while it runs.
+pub fn erase_listed(table: Oid, key: &str, log: Oid, ids: &[String]) -> i64 {
+    catalog::require_own_table(log);
+    let reader = HistoryReader::of(table, Some(log));
+    if postponed::postpones_erasures(&reader.log) {
+        postponed::refuse(&reader.log);
+    }
+    let choice = EntryChoice::Listed(ids);
+    erase_records(&[reader], &[key.to_owned()], KeyHolders::All, choice).0
+}
+
 /// Returns the number of the row's entries that were erased, and the number that still have values,
 /// which is unknown if another role's log was skipped. `log` limits the erasure to one log. Raises an error if a log defers erasures for a legal hold.
 pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, Option<i64>) {
@@ -45,13 +101,18 @@ pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, Option<i64
     }
     if let Some(reader) = readers
         .iter()
-        .find(|reader| postponed::defers_erasures(&reader.log))
+        .find(|reader| postponed::postpones_erasures(&reader.log))
     {
         postponed::refuse(&reader.log);
     }
     let logs: Vec<_> = readers.iter().map(|reader| reader.log.table).collect();
     access::require_any_owned(&logs);
-    let (erased, kept) = erase_records(&readers, &[key.to_owned()], KeyHolders::All);
+    let (erased, kept) = erase_records(
+        &readers,
+        &[key.to_owned()],
+        KeyHolders::All,
+        EntryChoice::All,
+    );
     let is_complete = logs.into_iter().all(access::owns);
 
     if let Some(reader) = readers.into_iter().find(|reader| reader.is_current_log) {
@@ -69,6 +130,7 @@ pub fn erase_records(
     readers: &[Rc<HistoryReader>],
     keys: &[String],
     holders: KeyHolders,
+    choice: EntryChoice,
 ) -> (i64, i64) {
     let mut keys = keys.to_vec();
     let mut sum = (0, 0);
@@ -88,12 +150,16 @@ pub fn erase_records(
         let logged = LoggedTable::of(reader.clone());
         let mut ids: Vec<_> = records.iter().flat_map(|row| row.key.ids.clone()).collect();
         let last = match holders {
+            // The key's last holder may be a new row, whose former keys must keep their entries.
+            KeyHolders::All if matches!(choice, EntryChoice::Listed(_)) => LastRows::default(),
             KeyHolders::All => LastRows {
                 under_former_keys: LastRows::read(&logged, &ids).under_former_keys,
                 ..LastRows::default()
             },
             KeyHolders::Last => LastRows::read(&logged, &ids),
         };
+        let mut spared = choice.others(&logged, reader.table, &ids);
+        spared.extend(last.of_earlier_rows);
         // A row that began in this log has no entries under a previous primary key or in older logs.
         ids.retain(|id| !last.begun.contains(id));
         keys.retain(|key| !last.begun.contains(key));
@@ -101,27 +167,37 @@ pub fn erase_records(
         for (key, entries) in last.under_former_keys {
             earlier.entry(key).or_default().extend(entries);
         }
-        let spared = &last.of_earlier_rows;
+        let former_keys: Vec<_> = earlier.keys().cloned().collect();
+        let unchosen = choice.others(&logged, reader.table, &former_keys);
+        for entries in earlier.values_mut() {
+            entries.retain(|id| !unchosen.contains(id));
+        }
+        let only = match choice {
+            EntryChoice::Listed(ids) => Some(ids),
+            _ => None,
+        };
+        let is_chosen =
+            &|id: &String| !spared.contains(id) && only.is_none_or(|ids| ids.contains(id));
         // An UPDATE of the key is listed under both keys, but must be counted once.
         if !earlier.is_empty() {
             let mut counted: BTreeSet<_> = records
                 .iter()
-                .flat_map(|row| own_entries(row, spared))
+                .flat_map(|row| own_entries(row, is_chosen))
                 .collect();
             for entries in earlier.values_mut() {
                 entries.retain(|id| counted.insert(id.clone()));
             }
         }
 
-        if postponed::defers_erasures(&reader.log) {
-            records.iter().for_each(|row| postpone(row, spared));
+        if postponed::postpones_erasures(&reader.log) {
+            records.iter().for_each(|row| postpone(row, is_chosen));
             for (key, entries) in &earlier {
                 postponed::add(&reader.log, &personal::record(key), Some(entries));
             }
             continue;
         }
 
-        let (erased, kept) = erase(reader, &records, spared);
+        let (erased, kept) = erase(reader, &records, is_chosen);
         sum = (sum.0 + erased, sum.1 + kept);
         if !earlier.is_empty() {
             let (erased, kept) = entries::erase(&logged, &earlier);
@@ -174,12 +250,12 @@ pub fn all_readers(table: Oid) -> Vec<Rc<HistoryReader>> {
 
 /// Returns the ids of the row's entries. An erasure is limited to them, because rows of other
 /// tables in the same log can have the same key.
-fn own_entries(audited_row: &AuditedRow, spared: &HashSet<String>) -> BTreeSet<String> {
+fn own_entries(audited_row: &AuditedRow, is_chosen: &dyn Fn(&String) -> bool) -> BTreeSet<String> {
     audited_row
         .unparsed_changes()
         .into_iter()
         .map(|change| change.id)
-        .filter(|id| !spared.contains(id))
+        .filter(|id| is_chosen(id))
         .collect()
 }
 
@@ -203,19 +279,23 @@ fn earlier_entries(
     by_key
 }
 
-fn postpone(audited_row: &AuditedRow, spared: &HashSet<String>) {
-    let own = own_entries(audited_row, spared);
+fn postpone(audited_row: &AuditedRow, is_chosen: &dyn Fn(&String) -> bool) {
+    let own = own_entries(audited_row, is_chosen);
     for id in &audited_row.key.ids {
         postponed::add(&audited_row.reader.log, &personal::record(id), Some(&own));
     }
 }
 
-fn erase(reader: &Rc<HistoryReader>, rows: &[AuditedRow], spared: &HashSet<String>) -> (i64, i64) {
+fn erase(
+    reader: &Rc<HistoryReader>,
+    rows: &[AuditedRow],
+    is_chosen: &dyn Fn(&String) -> bool,
+) -> (i64, i64) {
     let log = &reader.log;
     seal::with_changes_allowed(log, || {
         let mut records = BTreeMap::new();
         for row in rows {
-            let own = own_entries(row, spared);
+            let own = own_entries(row, is_chosen);
             for id in &row.key.ids {
                 records.insert(personal::record(id), own.clone());
             }
@@ -231,7 +311,7 @@ fn erase(reader: &Rc<HistoryReader>, rows: &[AuditedRow], spared: &HashSet<Strin
         );
 
         let changes = rows.iter().flat_map(AuditedRow::unparsed_changes);
-        let changes = changes.filter(|change| !spared.contains(&change.id));
+        let changes = changes.filter(|change| is_chosen(&change.id));
         let kept = changes.filter(|change| change.old.is_some() || change.new.is_some());
         (
             erased,

@@ -80,7 +80,7 @@ fn split_off_last_row(entries: &[LogEntry]) -> (&[LogEntry], &[LogEntry]) {
 
 /// Checks whether an INSERT has the values of the row that a DELETE removed. An undo changes only a
 /// few numbers and times, such as `lock_version` and `updated_at`.
-fn is_restored(deletion: &LogEntry, insertion: &LogEntry) -> bool {
+pub fn is_restored(deletion: &LogEntry, insertion: &LogEntry) -> bool {
     let (Some(old), Some(new)) = (&deletion.old, &insertion.new) else {
         return false;
     };

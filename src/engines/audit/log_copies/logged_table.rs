@@ -13,7 +13,7 @@ use crate::engines::audit::log::note::{self, TableIdentity};
 use crate::engines::audit::log::notes;
 use crate::engines::audit::log::options;
 use crate::engines::audit::log::personal::ValueFormat;
-use crate::engines::audit::log::removal::postponed;
+use crate::engines::audit::log::removal::queue::postponed;
 use crate::engines::audit::log::{KeyType, Log};
 use crate::engines::audit::reading::layout::{EntryLayout, of_log};
 use crate::engines::audit::reading::names::TableAlias;
@@ -23,6 +23,7 @@ use crate::engines::audit::spec::{Mapping, Recording};
 use crate::pg::catalog::{self, literal_list, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
+use pgrx::datum::TimestampWithTimeZone;
 use pgrx::pg_sys::{self, Oid};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -37,6 +38,8 @@ const IMAGES: [Source; 4] = [
 
 /// Stands for the present wherever a time in microseconds is expected. It is later than any entry.
 pub const NOW: i64 = i64::MAX;
+
+const MOST_COMBINATIONS: usize = 10_000;
 
 const HAS_INDEX: &str = "
 SELECT true FROM pg_index, pg_get_indexdef(indexrelid, 1, false) AS first
@@ -178,8 +181,8 @@ impl LoggedTable {
 
     /// Checks whether erasures are postponed: the log is under a legal hold, and has
     /// `on_hold = wait`.
-    pub fn defers_erasure(&self) -> bool {
-        postponed::defers_erasures(&self.layout.log)
+    pub fn postpones_erasure(&self) -> bool {
+        postponed::postpones_erasures(&self.layout.log)
     }
 
     /// Returns the log's option `erase_after` in microseconds.
@@ -290,6 +293,53 @@ impl LoggedTable {
         fields.fold("false".to_owned(), |all, (image, name)| {
             format!("{all} OR l.{} = ANY ({values})", text_of(&image, &name))
         })
+    }
+
+    /// Returns the logged values of `column` that equal one of `values` once the SQL function `fold`
+    /// is applied to both, as `Ada` equals `ada` under `lower`. `since` skips older entries.
+    pub fn equal_values(
+        &self,
+        column: &DatedColumn,
+        values: Vec<String>,
+        fold: &str,
+        since: Option<TimestampWithTimeZone>,
+    ) -> Vec<String> {
+        let fields = self.fields(column).into_iter();
+        let texts = fields.map(|(image, name)| format!("l.{}, ", text_of(&image, &name)));
+        let sql = format!(
+            "SELECT DISTINCT v FROM ONLY {} l, unnest(ARRAY[{}NULL]) v
+             WHERE {} AND ({} >= $2) IS NOT FALSE AND {fold}(v) IN (SELECT {fold}(unnest($1)))",
+            self.layout.log.name(),
+            String::from_iter(texts),
+            self.is_own,
+            self.layout.sql("<time>")
+        );
+        as_owner(self.role, || {
+            query::values(&sql, &[values.into(), since.into()])
+        })
+    }
+
+    /// Returns the combinations of values that `columns` have in the images, as JSON text.
+    pub fn distinct_values(&self, columns: &[DatedColumn]) -> Vec<Vec<Option<String>>> {
+        let value = |column: &DatedColumn| {
+            let names = self.timeline().columns.all_names(&column.name, column.at);
+            let fields = names
+                .iter()
+                .map(|name| format!("image -> {}, ", quote_literal(name)));
+            format!(
+                "nullif(coalesce({}NULL), 'null')::text",
+                String::from_iter(fields)
+            )
+        };
+        let sql = format!(
+            "SELECT DISTINCT ARRAY[{}]::text[] FROM ONLY {} l, {}
+             WHERE {} AND jsonb_typeof(image) = 'object' LIMIT {MOST_COMBINATIONS}",
+            columns.iter().map(value).collect::<Vec<_>>().join(", "),
+            self.layout.log.name(),
+            self.images(),
+            self.is_own
+        );
+        as_owner(self.role, || query::values(&sql, &[]))
     }
 
     /// Returns SQL that is true if `l` is a bulk entry in which any row's `column` equals an

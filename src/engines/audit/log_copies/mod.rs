@@ -11,7 +11,7 @@
 //! [`stopped`] finds the logs of a table that is no longer audited. [`repetition`] stores the
 //! erasures that a transaction must repeat at its commit. [`erase`] implements
 //! `erase_audit_record`, [`last_rows`] limits it to the last row with a key, and [`actors`]
-//! erases the user who made the changes.
+//! erases the user who made the changes. [`recent`] lists the rows that were written in a period.
 
 pub mod actors;
 pub mod deleted_keys;
@@ -21,16 +21,19 @@ pub(super) mod erase;
 mod last_rows;
 pub mod live;
 pub mod logged_table;
+pub mod recent;
 pub mod repetition;
 pub mod search;
 pub mod stopped;
 
-pub use super::log::removal::{postponed, waiting};
+pub use self::last_rows::is_restored;
+pub use super::log::in_entry_format;
+pub use super::log::removal::queue::{self, postponed, waiting};
 pub use super::reading::entry::{EntryOrigin, LogEntry};
 pub use super::source::Source;
 pub use super::spec::key_columns;
 
-use self::erase::KeyHolders;
+use self::erase::{EntryChoice, KeyHolders};
 use self::logged_table::LoggedTable;
 use super::history::reader::HistoryReader;
 use super::log::accepted;
@@ -217,13 +220,15 @@ impl AuditedTable {
 
     /// Erases the logged values of the last rows with these keys, in the table's current log and in
     /// its earlier logs that the current user owns. A log under a legal hold may postpone this.
-    /// Warns of entries that were not written as erasable.
-    pub fn erase(&self, keys: &[String]) {
+    /// Warns of entries that were not written as erasable. With `columns`, erases only the entries
+    /// that have a former value of one of them.
+    pub fn erase(&self, keys: &[String], columns: Option<&[String]>) {
         if let Some(root) = self.root() {
-            return root.erase(keys);
+            return root.erase(keys, columns);
         }
         if !keys.is_empty() {
-            let (_, kept) = erase::erase_records(self.readers(), keys, KeyHolders::Last);
+            let choice = columns.map_or(EntryChoice::All, EntryChoice::WithFormerValues);
+            let (_, kept) = erase::erase_records(self.readers(), keys, KeyHolders::Last, choice);
             warn_of_kept(&self.table, kept);
         }
     }

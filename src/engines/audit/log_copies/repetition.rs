@@ -13,7 +13,7 @@ use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::history::reader::HistoryReader;
 use crate::engines::audit::log::audited_tables;
-use crate::engines::audit::log::removal::postponed;
+use crate::engines::audit::log::removal::queue::postponed;
 use crate::engines::audit::log::sealing::unsealed;
 use crate::engines::audit::log::{Log, personal};
 use crate::engines::audit::reading::entry::LogEntry;
@@ -57,7 +57,7 @@ fn erase_later_entries(rows: &ErasedRows) {
     if !chosen.is_empty()
         && let Some(logged) = rows.target.logged()
     {
-        if logged.defers_erasure() {
+        if logged.postpones_erasure() {
             postponed::refuse(&logged.layout.log);
         }
         entries::erase(&logged, &chosen);

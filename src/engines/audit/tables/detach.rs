@@ -11,7 +11,7 @@ use crate::attachment::locks::SetupLocks;
 use crate::attachment::store;
 use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::note::NoteEvent;
-use crate::engines::audit::log::removal::postponed;
+use crate::engines::audit::log::removal::queue::postponed;
 use crate::engines::audit::log::sealing::{seal, seal_shape};
 use crate::engines::audit::log::setup::{auditor, create, protection};
 use crate::engines::audit::log::{Log, statements, table_name};
@@ -66,7 +66,7 @@ pub fn drop_log(table: Oid, erase_waiting_people: fn(Oid)) {
 
     // Check the hold and not the queue, because the deletions of declared people are deferred
     // without a row in `postponed_erasure`.
-    if !log.spec.erasable.is_empty() && postponed::defers_erasures(&log) {
+    if !log.spec.erasable.is_empty() && postponed::postpones_erasures(&log) {
         error::raise(error::audit::drop_on_hold(&log.name()));
     }
 

@@ -1,18 +1,19 @@
 //! The health check `erasure_overwritten`. An application calls `erase_person`, commits, and only
 //! then blanks `users.name`. That UPDATE writes the name to the audit log again.
 //!
-//! Such entries are never erased automatically, because the person may have reactivated the
-//! account. The check covers the 30 days for which the erasure is pending, and a person who meets
-//! the option `deleted_if` for as long as she does.
+//! Unless the person meets the option `deleted_if`, such entries are not erased automatically,
+//! because the account may have been reactivated. The check covers the 30 days for which the erasure
+//! is pending. For a marked person, it covers the writes that `late_writes` has not erased in time.
 
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::{Fix, select};
 use crate::attachment::guard;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::NOW;
+use crate::engines::audit::log_copies::queue;
 use crate::engines::audit::log_copies::{AuditedTable, Source};
-use crate::engines::person::erasure::pending;
 use crate::engines::person::map::defaults;
+use crate::engines::person::starts::{late_writes, marks};
 use crate::engines::person::verification::is_nested_text;
 use crate::pg::catalog::{columns, literal_list};
 use crate::pg::owner_rights::as_owner;
@@ -22,7 +23,8 @@ use crate::pg::query;
 const OVERWRITTEN: &str = r#"
 SELECT DISTINCT <key> FROM ONLY <log> l WHERE EXISTS (
     SELECT FROM unnest($2) c (name)
-    WHERE <old> -> c.name != <new> -> c.name AND <old> -> c.name NOT IN ('null', '""', '{}', '[]'))"#;
+    WHERE <old> -> c.name != <new> -> c.name AND <old> -> c.name NOT IN ('null', '""', '{}', '[]'))
+  AND (<key> = ANY ($3) AND <time> > $4) IS NOT TRUE"#;
 
 pub fn findings() -> Vec<Finding> {
     guard::each(defaults::declared(), |people| {
@@ -42,7 +44,7 @@ pub fn findings() -> Vec<Finding> {
 }
 
 fn overwritten_ids(people: &Table) -> Option<Vec<String>> {
-    let ids = pending::remaining_ids(people.oid, None);
+    let ids = queue::people::remaining_ids(people.oid, None);
     if ids.is_empty() {
         return None;
     }
@@ -54,6 +56,10 @@ fn overwritten_ids(people: &Table) -> Option<Vec<String>> {
         .filter(|column| is_nested_text(column.type_oid).is_some())
         .flat_map(|column| logged.timeline().columns.all_names(&column.name, NOW))
         .collect();
+    let marked: Vec<_> = marks::marked_ids(people.oid, ids.clone())
+        .into_iter()
+        .collect();
+    let examined_until = late_writes::examined_until(people.oid);
     let sql = format!(
         "{} AND {} AND {} AND {} AND {} ORDER BY 1",
         logged.layout.sql(OVERWRITTEN),
@@ -63,6 +69,14 @@ fn overwritten_ids(people: &Table) -> Option<Vec<String>> {
         logged.is_erasable()?
     );
     Some(as_owner(logged.role, || {
-        query::values(&sql, &[ids.into(), names.into()])
+        query::values(
+            &sql,
+            &[
+                ids.into(),
+                names.into(),
+                marked.into(),
+                examined_until.into(),
+            ],
+        )
     }))
 }

@@ -8,7 +8,7 @@ use crate::attachment::guard;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::waiting::{self, WaitingPerson};
 use crate::engines::person::map::{defaults, search};
-use crate::engines::person::starts::delayed;
+use crate::engines::person::starts::deadlines;
 use crate::pg::catalog::quote_ident;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
@@ -25,7 +25,7 @@ pub fn findings() -> Vec<Finding> {
         let table = Table::of(own[0].people).filter(Table::is_owned_by_caller)?;
         let detail = format!(
             "the option {} delays the erasure of deleted people: {} waiting, the first until {}",
-            delayed::delaying_option(table.oid, None),
+            deadlines::delaying_option(table.oid, None),
             own.len(),
             own[0].due_at.to_iso_string()
         );

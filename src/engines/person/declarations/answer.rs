@@ -7,7 +7,7 @@
 use super::column_answer;
 use crate::attachment::names::parse_expression;
 use crate::attachment::table::Table;
-use crate::engines::person::declarations::declare::declare;
+use crate::engines::person::declarations::declare::{declare, earlier_people};
 use crate::engines::person::map::case::ErasureScope;
 use crate::engines::person::map::column_names::{
     is_named_after, only_acts, refers_plainly_to, refers_to,
@@ -18,7 +18,7 @@ use crate::engines::person::map::{self, defaults};
 use crate::engines::person::questions::line::OfferKind;
 use crate::engines::person::questions::look_alikes::is_look_alike;
 use crate::engines::person::questions::wording::{
-    describe_type_condition, holds_of_dismissal, parent_call, type_condition,
+    self, describe_type_condition, holds_of_dismissal, parent_call, type_condition,
 };
 use crate::engines::person::questions::{missing_conditions, open_questions};
 use crate::engines::person::spec::{Answer, Entry, Holds, Role};
@@ -27,7 +27,6 @@ use crate::pg::catalog;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::query;
 use crate::pg::trees::expression::Expression;
-use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use std::cell::LazyCell;
 
@@ -147,18 +146,18 @@ impl AnsweredTable {
                 self.exporting(column, answer)
             }
         };
-        // Keep what `declare_personal_data` has excluded, which a changed answer must not reveal.
+        // Keep what `declare_personal_data` has excluded or covered.
         let old = map::declared(column.table, &column.name).unwrap_or_default();
+        if answer == Answer::No && (old.holds != entry.holds || old.key().is_empty()) {
+            self.refuse_dismissed_id(column);
+        }
         for (name, roles) in old.columns {
             let own = entry.columns.entry(name).or_default();
-            own.retain(|role| !roles.contains(role));
+            own.retain(|role| !roles.contains(role) && *role != Role::Excluded);
             own.extend(roles);
         }
         let has_own_line = self.holds(column) == Holds::Person && default.is_none();
         declare(column.table, entry);
-        if answer == Answer::No {
-            self.warn_of_dismissed_id(column);
-        }
 
         if !has_own_line {
             self.store_open_defaults(|_| true);
@@ -197,6 +196,7 @@ impl AnsweredTable {
 
         let is_plain_id = link.action.is_none();
         if is_plain_id {
+            link.entry.people = earlier_people(column.table, &link.entry);
             let declared = defaults::declared();
             defaults::assign_people(std::slice::from_mut(&mut link), &declared, &self.keys);
         }
@@ -265,9 +265,9 @@ impl AnsweredTable {
         }
     }
 
-    /// Warns that `no` erases nothing through a `user_id` without a foreign key, although it erases
-    /// deleted rows with one. The column may contain the ids of another system.
-    fn warn_of_dismissed_id(&self, column: &ColumnRef) {
+    /// Refuses `no` for a `user_id` without a foreign key. It could mean that the person must not see
+    /// the rows, or that the column has the ids of another system, and only the first may erase.
+    fn refuse_dismissed_id(&self, column: &ColumnRef) {
         let mut link =
             Link::of_default(self.table.clone(), &column.name, Holds::Person, &self.keys);
         // `doctor()` asks neither about a nullable `updated_by`, nor about `users.inviter_id`.
@@ -285,12 +285,12 @@ impl AnsweredTable {
             &self.keys,
         );
         link.entry.condition = type_condition(&self.table, &column.name, &link.people);
-        errors::no_erases_nothing(
+        error::raise(errors::no_without_foreign_key(
             &self.table.name.to_string(),
             &column.name,
             &link.call(false),
-        )
-        .report(PgLogLevel::WARNING);
+            &wording::dismissal(&self.table, &column.name),
+        ));
     }
 
     /// Returns the declaration that exports nothing, and erases at most what the `default` does.
@@ -340,15 +340,9 @@ impl AnsweredTable {
                 let default = links
                     .iter()
                     .find(|link| link.column == *column && is_followed_default(link));
-                let entry = match default.filter(|link| link.entry.exported) {
-                    None => Entry {
-                        unanswered: true,
-                        ..self.not_exporting(column, default)
-                    },
-                    Some(link) if link.erasure_scope() == ErasureScope::All => {
-                        self.exporting(column, Answer::Own)
-                    }
-                    Some(_) => self.exporting(column, Answer::Shared),
+                let entry = Entry {
+                    unanswered: true,
+                    ..self.not_exporting(column, default)
                 };
                 declare(table, entry);
             }

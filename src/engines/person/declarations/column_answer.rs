@@ -2,6 +2,7 @@
 //! `personal`, and `no` for a column such as `phone`, which would otherwise be personal.
 
 use crate::attachment::table::Table;
+use crate::engines::audit::log_copies::queue;
 use crate::engines::person::map;
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::personal_columns::{self, ValueColumn};
@@ -29,6 +30,7 @@ pub fn declare_personal(table: &Table, column_name: &str) {
         ..answered(&name, Answer::Personal)
     };
     map::store(table.oid, entry);
+    queue::people::wake_unfinished();
 
     if !is_erased_through_a_link(table, &name) {
         errors::personal_without_link(&table.name.to_string(), &name).report(PgLogLevel::WARNING);
@@ -78,7 +80,7 @@ fn is_erased_through_a_link(table: &Table, name: &str) -> bool {
     };
     map::links().iter().any(|link| {
         let is_column_erased = personal_columns::has_staying_rows(link)
-            && column.is_personal_if_blanked(link)
+            && column.can_be_personal_for(link)
             && !column.is_copy_for_other_key(link);
         link.table.oid == table.oid && (link.is_key_of_people() || is_column_erased)
     })

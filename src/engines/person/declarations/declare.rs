@@ -2,8 +2,9 @@
 //! column links its rows to a person. An [`Entry`] contains the call's arguments.
 
 use super::migrations;
+use crate::attachment::module_script;
 use crate::attachment::table::Table;
-use crate::attachment::{module_script, secrets};
+use crate::engines::audit::log_copies::queue;
 use crate::engines::audit::log_copies::stopped;
 use crate::engines::person::map::foreign_keys::ForeignKeys;
 use crate::engines::person::map::link::Link;
@@ -17,10 +18,19 @@ use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
 pub fn declare(table: Oid, mut entry: Entry) {
+    if entry.holds == Holds::Person && !module_script::is_running() {
+        entry.people = earlier_people(table, &entry);
+    }
     let link = map::link_of(table, &entry);
+    if let [people] = link.people[..]
+        && link.action.is_none()
+        && !link.is_key_of_people()
+    {
+        entry.people = Some(Table::existing(people).name.to_string());
+    }
 
+    refuse_ambiguous_id(&link);
     if entry.exported || link.is_owned() {
-        refuse_ambiguous_id(&link);
         export::require_exportable(&link);
     }
 
@@ -53,15 +63,10 @@ pub fn declare(table: Oid, mut entry: Entry) {
         }
     }
 
-    let target = Table::existing(table);
-    let suspects = entry.suspects(table, secrets::NameLists::All);
-    if !suspects.is_empty() {
-        errors::secrets_exported(&target.name.to_string(), &suspects.join(", "))
-            .report(PgLogLevel::WARNING);
-    }
-    entry.accepted = secrets::to_accept(&target, suspects);
-
     map::store(table, entry);
+    if !module_script::is_running() {
+        queue::people::wake_unfinished();
+    }
     if !module_script::is_running() && !stopped::recordings(&link.table).is_empty() {
         let mut links = map::links();
         links.retain(|other| other.column == link.column);
@@ -69,11 +74,27 @@ pub fn declare(table: Oid, mut entry: Entry) {
     }
 }
 
-/// Refuses to export through an integer `author_id` that fits both `users` and `admins`. A text
-/// column is accepted, because it can contain the uuids of accounts.
+/// Returns the table of people that the column's present declaration has resolved, or that
+/// `declare_parent` has named. A new condition, such as `owner_type = 'Admin'`, may name another.
+pub fn earlier_people(table: Oid, entry: &Entry) -> Option<String> {
+    let old = map::declared(table, &entry.key())?;
+    let name = old.parent.or(old.people)?;
+    defaults::key_of(Table::parse(&name)?.oid)?;
+
+    let is_named_anew = || {
+        let people = map::link_of(table, entry).people;
+        entry.condition.is_some() && entry.condition != old.condition && people.len() == 1
+    };
+    (!is_named_anew()).then_some(name)
+}
+
+/// Refuses an `author_id` that fits both `users` and `admins`. A text column is accepted if there
+/// are accounts, because it can contain their uuids.
 fn refuse_ambiguous_id(link: &Link) {
     if link.may_be_ambiguous()
-        && !search::holds_uuids(link)
+        && (link.entry.exported || !link.entry.stays)
+        && !(search::holds_uuids(link) && map::accounts().is_some())
+        && !module_script::is_running()
         && !defaults::candidates(link, &defaults::declared()).is_empty()
     {
         let table = link.table.name.to_string();

@@ -135,6 +135,7 @@ pub fn after_statement(event: &DdlEvent) {
                 let table = link.table.oid;
                 match logs.get(&table) {
                     _ if stays => (),
+                    Some(logs) if logs.is_empty() && Table::of(table).is_none() => (),
                     Some(logs) => description.store(logs, end),
                     // Date the link at the statement's start (`at`). The log resolves column names
                     // by time, and at the statement's end it may already list the column as
@@ -167,7 +168,7 @@ fn personal_columns_of(link: &Link) -> Vec<(i16, DroppedColumn)> {
 
     let mut found = Vec::new();
     for column in ValueColumn::all(&link.table) {
-        if column.is_personal_if_blanked(link)
+        if column.can_be_personal_for(link)
             && let Some(number) = lookup::column_number(link.table.oid, &column.name)
         {
             found.push((number, column.into()));
@@ -265,16 +266,18 @@ fn audited_links() -> Vec<AuditedLink> {
     } else {
         AuditedTable::tables()
     };
-    // Reading the map is slow. Skip it unless there is a table of people or `auth.users`, and some
-    // table is audited with `erasable => true`.
-    let has_use = |table: &Oid| all_people != [None] || AuditedTable::erasable(*table).is_some();
-    if !audited.iter().any(has_use) {
+    // Reading the map is slow. Without a table of people, skip it unless there is `auth.users`, and
+    // some table is audited with `erasable => true`.
+    let has_use = |table: &Oid| AuditedTable::erasable(*table).is_some();
+    if all_people.iter().all(Option::is_none) && !audited.iter().any(has_use) {
         return Vec::new();
     }
 
     let mut found = Vec::new();
     for link in Snapshot::Latest.run(map::links) {
-        if audited.contains(&link.table.oid) && is_worth_storing(&link) {
+        // An export must fail once a table that it had by default has lost its foreign key.
+        let is_exported = link.is_default() && link.entry.exported && link.action.is_some();
+        if (audited.contains(&link.table.oid) || is_exported) && is_worth_storing(&link) {
             let served = all_people
                 .iter()
                 .copied()

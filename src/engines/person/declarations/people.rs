@@ -8,18 +8,20 @@ use crate::attachment::feature::Engine;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
 use crate::attachment::{check, store};
-use crate::engines::person::erasure::pending;
+use crate::engines::audit::log_copies::queue;
 use crate::engines::person::map;
 use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::former;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::questions::open_questions;
 use crate::engines::person::spec::People;
-use crate::engines::person::starts::delayed;
+use crate::engines::person::starts::deadlines;
 use crate::engines::person::starts::deletion::{self, DeletedFrom, Removal};
 use crate::engines::person::starts::marks::{self, WatchedTable};
+use crate::engines::person::starts::reloads;
 use crate::error::{self, person as errors};
 use crate::pg::catalog::{self, qualified_name};
+use crate::pg::rows::moved_rows;
 use crate::pg::rows::row::TriggerTuple;
 use pgrx::pg_sys::Oid;
 use pgrx::{PgLogLevel, PgTrigger};
@@ -57,7 +59,7 @@ pub fn undeclare(table: Oid) -> bool {
         .for_removal(table, &People::default())
         .acquire();
 
-    delayed::warn_of_discarded(table);
+    deadlines::warn_of_discarded(table);
     former::forget_people(table);
     store::take::<People>(table).is_some()
 }
@@ -82,16 +84,20 @@ pub fn queue_erasure(trigger: &PgTrigger) {
     };
     let Some(new) = new else {
         let relation = catalog::trigger_identity(trigger).relation.oid();
-        let removal = if table.is_marked(&old) {
-            Removal::DeletionOfMarked
-        } else {
-            Removal::Deletion
+        let removal = match table.is_marked(&old) {
+            true => Removal::DeletionOfMarked,
+            false if moved_rows::is_move(trigger) => return,
+            false => Removal::Deletion,
         };
-        return deletion::queue_erasure(source, removal, |column| {
+        deletion::queue_erasure(source, removal, |column| {
             old.text(catalog::stored_column(&catalog::columns::named(
                 relation, column,
             )?))
         });
+        if let Some(id) = table.id(&old) {
+            deletion::add_row_hash(&id, || reloads::hash(table.people, relation, &old));
+        }
+        return;
     };
 
     let Some((old_id, new_id)) = table.id(&old).zip(table.id(&new)) else {
@@ -101,7 +107,7 @@ pub fn queue_erasure(trigger: &PgTrigger) {
         (false, true) => deletion::queue_erasure(source, Removal::Mark, |_| Some(new_id.clone())),
         (true, false) => marks::cancel(table.people, vec![old_id]),
         (true, true) if old_id != new_id => {
-            pending::change_id(table.people, &old_id, &new_id);
+            queue::people::change_id(table.people, &old_id, &new_id);
             deletion::change_id_of_mark(&source, &old_id, &new_id);
         }
         (true, true) | (false, false) => (),

@@ -12,7 +12,7 @@
 use super::discovery::Discovery;
 use super::found;
 use super::logged_rows::LoggedRows;
-use super::pending::PendingErasure;
+use super::queued::QueuedErasure;
 use super::row_history::{HistoryVersion, RowHistory, history_at};
 use super::unique_values::{self, ValuePeriod};
 use crate::attachment::argument;
@@ -71,7 +71,7 @@ impl<'a> Attribution<'a> {
         discovery: &'a Discovery<'a>,
         values: &'a ValuesByLink,
         people: &'a ColumnRef,
-        erasures: &[&'a PendingErasure],
+        erasures: &[&'a QueuedErasure],
     ) -> Attribution<'a> {
         let mut stored_at = HashMap::new();
         for (link_index, link) in discovery.links.iter().enumerate() {

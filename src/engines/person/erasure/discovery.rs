@@ -16,18 +16,21 @@ use crate::engines::audit::log_copies::logged_table::{LoggedTable, NOW};
 use crate::engines::audit::log_copies::row_key;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
 use crate::engines::person::map::case::ErasureScope;
-use crate::engines::person::map::link::Link;
+use crate::engines::person::map::condition::LoggedCondition;
+use crate::engines::person::map::link::{Link, RowState};
 use crate::engines::person::map::search::{
     self, LinkValue, Person, Referenced, ValuesByLink, Visit,
 };
-use crate::engines::person::spec::Holds;
+use crate::engines::person::spec::{Holds, is_citext};
+use crate::error::person as errors;
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
-use pgrx::PgSqlErrorCode;
 use pgrx::datum::TimestampWithTimeZone;
-use pgrx::pg_sys::Oid;
+use pgrx::pg_sys::{self, Oid};
+use pgrx::{PgLogLevel, PgSqlErrorCode};
+use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// What started the search. It determines which entries are read, and whether errors are raised.
@@ -40,7 +43,19 @@ pub enum Reason {
     /// `maintain()` repeats an erasure, to cover rows that were deleted after the person. It looks
     /// for such rows in the entries written since this time.
     Repetition(TimestampWithTimeZone),
+    /// The rows of people who are erased and still marked were written again. The search covers
+    /// only those rows, which are in [`Discovery::written`].
+    LateWrite,
     Verification,
+}
+
+backend_state! {
+    static SKIPPED_TABLES: Cell<u64> = const { Cell::new(0) };
+}
+
+/// Returns how often [`Reason::guard`] has turned an error into a warning in this session.
+pub fn skipped_tables() -> u64 {
+    SKIPPED_TABLES.get()
 }
 
 impl Reason {
@@ -58,7 +73,9 @@ impl Reason {
     fn attempt<T>(self, work: impl FnOnce() -> T) -> Result<T, String> {
         let is_skipped: fn(PgSqlErrorCode) -> bool = match self {
             Reason::Deletion => |code| !is_transient(code),
-            Reason::Repetition(_) => |code| code == PgSqlErrorCode::ERRCODE_INSUFFICIENT_PRIVILEGE,
+            Reason::Repetition(_) | Reason::LateWrite => {
+                |code| code == PgSqlErrorCode::ERRCODE_INSUFFICIENT_PRIVILEGE
+            }
             Reason::Request | Reason::Verification => return Ok(work()),
         };
         attempt(work).map_err(|failure| {
@@ -73,10 +90,9 @@ impl Reason {
     /// warning that the log retains the person's values, and the result is `T::default()`.
     pub fn guard<T: Default>(self, table: &Table, work: impl FnOnce() -> T) -> T {
         self.attempt(work).unwrap_or_else(|reason| {
-            pgrx::warning!(
-                "the log of {} keeps the values of a person who was deleted: {reason}",
-                table.name
-            );
+            SKIPPED_TABLES.set(SKIPPED_TABLES.get() + 1);
+            errors::erasure_skipped_table(&table.name.to_string(), &reason)
+                .report(PgLogLevel::WARNING);
             T::default()
         })
     }
@@ -100,6 +116,8 @@ pub struct LinkRows {
     pub spellings: BTreeSet<LinkValue>,
 }
 
+pub type KeysByValue = HashMap<LinkValue, Vec<String>>;
+
 pub struct Discovery<'a> {
     pub links: &'a [Link],
     pub reason: Reason,
@@ -112,6 +130,11 @@ pub struct Discovery<'a> {
     /// Shared rows that were deleted after this time are skipped, because their deletion may be a
     /// mistake that the log option `erase_after` leaves time to revert.
     pub spares_shared_since: i64,
+    /// The people are marked, so `spares_shared_since` applies to all of their rows.
+    pub spares_all_links: bool,
+    /// Parallel to `links`: the keys of the rows that have had each value. If this is set, it
+    /// replaces the search of the logs.
+    pub written: Option<&'a [KeysByValue]>,
     pub has_spared_rows: bool,
     /// Parallel to `links`: the rows that an earlier erasure has stored as
     /// [`super::found::KeyOrigin::Surviving`].
@@ -147,6 +170,8 @@ impl<'a> Discovery<'a> {
             unlogged,
             found: vec![LinkRows::default(); links.len()],
             spares_shared_since: i64::MAX,
+            spares_all_links: false,
+            written: None,
             has_spared_rows: false,
             surviving: vec![HashMap::new(); links.len()],
             ids: IdPeriods::default(),
@@ -243,6 +268,72 @@ impl<'a> Discovery<'a> {
     /// Searches the logs for one level of links, and adds the matching rows to `self.found`.
     /// Returns the keys that their child links must be searched for next.
     pub fn read_logs(&mut self, visits: &[Visit]) -> Vec<Referenced> {
+        let visits: Vec<_> = visits
+            .iter()
+            .map(|one| self.with_equal_values(one))
+            .collect();
+        let reason = self.reason;
+        let each = visits.iter().zip(self.candidates(&visits));
+        each.map(|(visit, keys)| reason.guard(&visit.link.table, || self.read_rows(visit, keys)))
+            .collect()
+    }
+
+    /// Adds the other spellings that the log has for the visit's values. A foreign key to a
+    /// `citext` column can have `Ada` for `ada`, and a `char(n)` column is logged with its padding.
+    fn with_equal_values<'v>(&mut self, visit: &Visit<'v>) -> Visit<'v> {
+        let mut visit = visit.clone();
+        let link = visit.link;
+        let own = link
+            .table
+            .column(&link.column.name)
+            .map(|one| one.base_type);
+        let referenced = link.referenced_column().map(|one| one.base_type);
+        let fold = match referenced {
+            Some(referenced) if is_citext(referenced) => "lower",
+            _ if [own, referenced].contains(&Some(pg_sys::BPCHAROID)) => "rtrim",
+            _ => return visit,
+        };
+
+        if let (Some(rows), [column]) = (self.tables.get(&link.table.name), &link.columns()[..]) {
+            for logged in &rows.logs {
+                let values = search::texts(&visit.values, 0);
+                let read = || logged.equal_values(column, values, fold, self.reason.since());
+                let equal = self.reason.guard(&link.table, read);
+                let spellings = &mut self.found[visit.link_index].spellings;
+                spellings.extend(equal.iter().map(|text| vec![text.clone()]));
+                visit
+                    .values
+                    .extend(equal.into_iter().map(|text| vec![text]));
+            }
+        }
+        visit
+    }
+
+    /// Returns the keys of the written rows in which a link has had one of `values`, or `None`
+    /// unless the search is limited to [`Discovery::written`].
+    pub fn written_keys(
+        &self,
+        link_index: usize,
+        values: &[LinkValue],
+    ) -> Option<BTreeSet<String>> {
+        let keys = &self.written?[link_index];
+        Some(
+            values
+                .iter()
+                .flat_map(|value| keys.get(value))
+                .flatten()
+                .cloned()
+                .collect(),
+        )
+    }
+
+    /// Returns for each visit the keys of the rows whose entries have one of its values.
+    fn candidates(&self, visits: &[Visit]) -> Vec<BTreeSet<String>> {
+        let written = |visit: &Visit| self.written_keys(visit.link_index, &visit.values);
+        if let Some(keys) = visits.iter().map(written).collect() {
+            return keys;
+        }
+
         let wanted: Vec<_> = visits
             .iter()
             .map(|Visit { link, values, .. }| EntrySearch {
@@ -259,15 +350,11 @@ impl<'a> Discovery<'a> {
         let find = |wanted| log_search::keys(wanted, reason.since());
         // Search all tables together. If that fails during a DELETE, search each link separately,
         // so that one unreadable log does not prevent the erasure of the others.
-        let candidates = reason.attempt(|| find(&wanted)).unwrap_or_else(|_| {
+        reason.attempt(|| find(&wanted)).unwrap_or_else(|_| {
             let each = visits.iter().zip(wanted.chunks(1));
             each.map(|(visit, one)| reason.guard(&visit.link.table, || find(one).remove(0)))
                 .collect()
-        });
-
-        let each = visits.iter().zip(candidates);
-        each.map(|(visit, keys)| reason.guard(&visit.link.table, || self.read_rows(visit, keys)))
-            .collect()
+        })
     }
 
     fn read_rows(&mut self, visit: &Visit, mut keys: BTreeSet<String>) -> Referenced {
@@ -280,7 +367,7 @@ impl<'a> Discovery<'a> {
             Reason::Repetition(_) => ErasureScope::Deleted,
             _ => link.erasure_scope(),
         };
-        let counts_live = matches!(self.reason, Reason::Request | Reason::Verification);
+        let counts_live = self.reason != Reason::Deletion && self.reason.since().is_none();
         let live = if link.ended.is_none() && (scope != ErasureScope::Deleted || counts_live) {
             let mut values = visit.values.clone();
             values.retain(|value| self.was_own_id(link, value, NOW) != Some(false));
@@ -288,7 +375,9 @@ impl<'a> Discovery<'a> {
         } else {
             BTreeSet::new()
         };
-        keys.extend(live.iter().cloned());
+        if self.written.is_none() {
+            keys.extend(live.iter().cloned());
+        }
 
         let surviving = &self.surviving[visit.link_index];
         if !surviving.is_empty() {
@@ -309,7 +398,11 @@ impl<'a> Discovery<'a> {
         let continued = rows.continued(&keys);
 
         for key in &keys {
-            for (history_index, history) in rows.histories(key).iter().enumerate() {
+            let histories = rows.histories(key);
+            let is_live = histories
+                .last()
+                .is_some_and(|last| last.status == RowStatus::Live);
+            for (history_index, history) in histories.iter().enumerate() {
                 let last = history.values(&indexes).next_back();
                 let is_last = || {
                     let is_own = |(value, moment): &(LinkValue, i64)| {
@@ -341,12 +434,17 @@ impl<'a> Discovery<'a> {
                     (ErasureScope::Named, RowStatus::Moved) => !link.is_nullable && is_last(),
                     _ => false,
                 };
-                if should_erase
-                    && link.entry.is_shared()
-                    && history.end() > self.spares_shared_since
-                {
+                if !should_erase {
+                    continue;
+                }
+
+                let may_revert = self.spares_shared_since != NOW
+                    && history.status != RowStatus::Live
+                    && (self.spares_all_links || link.entry.is_shared());
+                let was_reverted = history.was_restored && is_live;
+                if may_revert && history.end() > self.spares_shared_since {
                     self.has_spared_rows = true;
-                } else if should_erase {
+                } else if !(may_revert && was_reverted && scope == ErasureScope::Deleted) {
                     to_erase.push((key.clone(), history_index));
                     spellings.extend(
                         last.map(|(value, _)| value)
@@ -363,13 +461,14 @@ impl<'a> Discovery<'a> {
                 continue;
             }
             for (child, values) in visit.children.iter().zip(&mut referenced) {
-                values.extend(values_for(
-                    &self.links[*child],
-                    rows,
-                    history,
-                    &indexes,
-                    &wanted,
-                ));
+                let child = &self.links[*child];
+                let state = match history.status {
+                    RowStatus::Live => RowState::Live,
+                    _ => RowState::Deleted,
+                };
+                if link.passes_key_to(child, state) {
+                    values.extend(values_for(child, rows, history, &indexes, &wanted));
+                }
             }
             // If an UPDATE changed the row's primary key while the row was already the person's,
             // also erase its history under the previous key.
@@ -410,13 +509,21 @@ pub fn live_keys(link: &Link, values: &[LinkValue], rows: &LoggedRows) -> BTreeS
 /// Evaluates an SQL condition, such as `owner_type = 'User'`, on the last non-NULL value that was
 /// logged for each column of a row.
 pub fn meets(link: &Link, history: &RowHistory, condition: &str) -> bool {
-    let table = &link.table;
-    let sql = format!(
-        "SELECT true FROM jsonb_populate_record(NULL::{}, $1::jsonb) t WHERE {condition}",
-        table.name
-    );
-    let row = [history.last.json().into()];
-    !as_owner(table.owner, || query::values::<bool>(&sql, &row)).is_empty()
+    LoggedCondition::new(&link.table, condition).is_met(|column| history.last.get(column))
+}
+
+/// Checks whether a row meets the link's condition, or the one that an ended link had.
+pub fn meets_condition(link: &Link, history: &RowHistory) -> bool {
+    if let Some(condition) = &link.entry.condition {
+        return meets(link, history, condition);
+    }
+    let Some(met_by) = link.ended.as_ref().and_then(|ended| ended.met_by.as_ref()) else {
+        return true;
+    };
+    met_by.iter().any(|values| {
+        let mut columns = values.iter();
+        columns.all(|(column, value)| history.last.get(column) == value.as_ref())
+    })
 }
 
 /// Checks whether `last`, the link's last value in a row, is one of `wanted`, and the row meets the
@@ -427,7 +534,6 @@ fn is_wanted(
     last: &LinkValue,
     history: &RowHistory,
 ) -> bool {
-    let meets = |condition: &String| meets(link, history, condition);
     // A timestamp in a composite foreign key has a different text in the log's JSON than in SQL. So
     // if only the first column matches as text, let PostgreSQL compare the typed values.
     let is_equal = || {
@@ -437,9 +543,9 @@ fn is_wanted(
         let near: Vec<_> = near.cloned().collect();
         !near.is_empty()
             && link.ended.is_none()
-            && search::has_whole_key(link, &near).is_some_and(|test| meets(&test))
+            && search::has_whole_key(link, &near).is_some_and(|test| meets(link, history, &test))
     };
-    (wanted.contains(last) || is_equal()) && link.entry.condition.as_ref().is_none_or(meets)
+    (wanted.contains(last) || is_equal()) && meets_condition(link, history)
 }
 
 /// Returns the values to search the link `child` for, given one of the person's rows: for

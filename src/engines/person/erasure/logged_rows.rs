@@ -13,7 +13,7 @@ use super::row_history::{HistoryVersion, RowHistory, RowStatus};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::entries::{self, BYTES_PER_ENTRY, KeyColumn, LoggedValue};
 use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable, NOW};
-use crate::engines::audit::log_copies::{LogEntry, earlier};
+use crate::engines::audit::log_copies::{LogEntry, earlier, is_restored};
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::LinkValue;
 use crate::pg::limited::MemoryGrowth;
@@ -24,6 +24,9 @@ use std::rc::Rc;
 
 /// The complete entries, with all columns, are in memory for this many keys at a time.
 const BATCH_SIZE: usize = 200;
+
+/// Selects the values that are nobody's id, such as the 0 in `SET user_id = 0`.
+pub type PlaceholderTest = dyn Fn(HashSet<String>) -> HashSet<String>;
 
 /// A cache of one table's histories, which reads each key from the logs when it is first requested.
 pub struct LoggedRows {
@@ -36,6 +39,9 @@ pub struct LoggedRows {
     /// Makes the histories keep fingerprints of the values that can be personal. It must be set
     /// before the first history is read.
     pub keeps_fingerprints: bool,
+    /// The indexes of the columns that have people's ids without a foreign key, each with a test of
+    /// their values. It must be set before the first history is read.
+    pub loose_ids: Vec<(usize, Rc<PlaceholderTest>)>,
     compared: OnceCell<ComparedColumns>,
     histories: RefCell<HashMap<String, Rc<[RowHistory]>>>,
     growth: RefCell<MemoryGrowth>,
@@ -88,9 +94,12 @@ impl LoggedRows {
             table: table.clone(),
             logs,
             columns,
-            needs_last_values: own()
-                .any(|link| link.entry.condition.is_some() || link.columns().len() > 1),
+            needs_last_values: own().any(|link| {
+                let had_condition = link.ended.as_ref().is_some_and(|one| one.met_by.is_some());
+                link.entry.condition.is_some() || had_condition || link.columns().len() > 1
+            }),
             keeps_fingerprints: false,
+            loose_ids: Vec::new(),
             compared: OnceCell::new(),
             histories: RefCell::default(),
             growth: RefCell::default(),
@@ -260,6 +269,7 @@ impl LoggedRows {
                 .first()
                 .map_or_else(HashMap::new, |log| earlier::entries(log, &self.table, keys));
 
+            let mut batch = Vec::new();
             for key in keys {
                 let mut entries_by_log: Vec<_> = logged
                     .iter_mut()
@@ -274,10 +284,18 @@ impl LoggedRows {
                 );
                 let versions: usize = histories.iter().map(|one| one.versions.len()).sum();
                 self.growth.borrow_mut().add(versions * BYTES_PER_ENTRY);
-                self.histories
-                    .borrow_mut()
-                    .insert(key.clone(), histories.into());
+                batch.push(histories);
             }
+
+            for (index, placeholders) in &self.loose_ids {
+                let ids = batch.iter().flatten().flat_map(|one| one.texts(*index));
+                let cleared = placeholders(ids.cloned().collect());
+                for history in batch.iter_mut().flatten() {
+                    history.clear_values(*index, &cleared);
+                }
+            }
+            let histories = keys.iter().cloned().zip(batch.into_iter().map(Rc::from));
+            self.histories.borrow_mut().extend(histories);
         }
     }
 
@@ -453,6 +471,9 @@ impl LoggedRows {
                 history.former_key = entry.former_key.clone();
             }
 
+            let next = entries.as_slice().first();
+            history.was_restored = !entry.exists
+                && next.is_some_and(|(_, next)| !next.existed && is_restored(&entry, next));
             if self.needs_last_values {
                 history.last.add(logged, &entry);
             }

@@ -8,6 +8,7 @@ use super::fingerprints::EntryFingerprints;
 use crate::engines::audit::log_copies::entries::{KeyColumn, LastValues, LoggedValue};
 use crate::engines::audit::log_copies::logged_table::NOW;
 use crate::engines::person::map::search::LinkValue;
+use std::collections::HashSet;
 
 /// One logged INSERT, UPDATE or DELETE of a row, or the live row, which comes last in its history.
 pub struct HistoryVersion {
@@ -82,6 +83,8 @@ pub struct RowHistory {
     pub has_logged_start: bool,
     /// The last entry deleted the row, or gave it another key.
     pub has_logged_end: bool,
+    /// The last entry deleted the row, and the next one under its key inserted the same values.
+    pub was_restored: bool,
     /// The previous key, if the first entry is an UPDATE that changed the row's key.
     pub(super) former_key: Option<String>,
     /// The new key, if the last entry is an UPDATE that changed the row's key.
@@ -142,6 +145,27 @@ impl RowHistory {
         let last = (self.versions.iter()).rfind(|version| version.is_erased || !is_null(version));
         self.versions[0].moment <= since
             && last.is_some_and(|last| last.is_erased && last.moment >= since)
+    }
+
+    /// Returns the values that the column with this index has had.
+    pub(super) fn texts(&self, index: usize) -> impl Iterator<Item = &String> {
+        let values = self
+            .versions
+            .iter()
+            .flat_map(move |one| &one.columns[index]);
+        values.flatten().flatten()
+    }
+
+    /// Replaces these values of a column by NULL.
+    pub(super) fn clear_values(&mut self, index: usize, cleared: &HashSet<String>) {
+        for value in self
+            .versions
+            .iter_mut()
+            .flat_map(|one| &mut one.columns[index])
+            .flatten()
+        {
+            value.take_if(|text| cleared.contains(text));
+        }
     }
 
     /// Fills in the values that entries lack, as when an UPDATE logged only the changed columns.

@@ -17,7 +17,7 @@ use crate::attachment::names::parse_expression;
 use crate::engines::audit::log_copies::live;
 use crate::engines::audit::log_copies::logged_table::NOW;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
-use crate::engines::person::map::case::{ErasureScope, LinkCase};
+use crate::engines::person::map::case::ErasureScope;
 use crate::engines::person::map::former;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::personal_columns::{finds_own_rows, has_staying_rows};
@@ -93,7 +93,7 @@ pub struct StayingRows<'a> {
 
 /// Checks whether [`StayingRows`] looks for personal values in the rows of `link`.
 pub fn is_visited(link: &Link) -> bool {
-    has_staying_rows(link) || former::is_dropped_personal_key(link)
+    has_staying_rows(link) && !link.is_guess() || former::is_dropped_personal_key(link)
 }
 
 impl StayingRows<'_> {
@@ -196,7 +196,7 @@ impl StayingRows<'_> {
     /// post may have had that slug before.
     fn followed_children(&self, visit: &Visit) -> Vec<(usize, usize)> {
         let link = visit.link;
-        if link.has_other_party || !finds_own_rows(link) && link.case != LinkCase::Child {
+        if link.has_other_party || !finds_own_rows(link) {
             return Vec::new();
         }
 
@@ -205,7 +205,8 @@ impl StayingRows<'_> {
             let child = &self.discovery.links[*child_index];
             let mut primary_key = link.table.primary_key().into_iter();
             has_staying_rows(child)
-                && (child.entry.exported && !child.is_owned() || child.case == LinkCase::Child)
+                && child.entry.exported
+                && !child.is_owned()
                 && primary_key.all(|name| visit.keys[*place].contains(&name))
         });
         children
@@ -251,8 +252,17 @@ impl StayingRows<'_> {
                 column: link.columns().into_iter().next(),
                 values: search::texts(&of_staying_parents, 0),
             };
+            if let Some(written) = self
+                .discovery
+                .written_keys(visit.link_index, &of_staying_parents)
+            {
+                keys.extend(written);
+                live.extend(children);
+                return (keys, live);
+            }
+
             let mut since = None;
-            if has_children || columns.iter().any(|one| one.is_personal_if_blanked(link)) {
+            if has_children || columns.iter().any(|one| one.is_personal_for(link)) {
                 keys.extend(children.iter().cloned());
             } else {
                 // No column of this table is always personal, so a row matters only if a removal
@@ -470,11 +480,6 @@ impl StayingRows<'_> {
             let overwrites = || entries.clone().filter(|entry| entry.overwrites(index));
             let is_removal =
                 |entry: &EntryFingerprints| any_removal(&|one| one.is_same(entry.transaction));
-            let is_blanking = |entry: &EntryFingerprints| {
-                let [_, new] = entry.values[index];
-                let start = entry.transaction.start;
-                !new.is_value() || any_removal(&|one| one.start.is_some() && one.start <= start)
-            };
 
             // A dropped key makes only itself personal, because the row may have a new owner.
             let is_personal = if link.ended.is_some() {
@@ -483,8 +488,6 @@ impl StayingRows<'_> {
                 always_personal[index]
                     || removed_links.iter().any(|link| column.is_copy_for(link))
                     || column.is_personal_if_removed(link) && overwrites().any(is_removal)
-                    || overwrites().next_back().is_some_and(is_blanking)
-                        && column.is_personal_if_blanked(link)
             };
             if is_personal && entries.clone().any(has_value) {
                 personal.push(index);

@@ -91,7 +91,7 @@ pub fn keys_with(rows: &LoggedRows, link: &Link, values: &[LinkValue]) -> Vec<St
         .collect()
 }
 
-fn live_keys(rows: &LoggedRows, link: &Link, values: &[LinkValue]) -> BTreeSet<String> {
+pub fn live_keys(rows: &LoggedRows, link: &Link, values: &[LinkValue]) -> BTreeSet<String> {
     let columns = logged_rows::referenced(link);
     let Some(column) = columns.first().and_then(|one| rows.table.column(&one.name)) else {
         return BTreeSet::new();

@@ -20,6 +20,7 @@ use crate::attachment::argument;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::live;
 use crate::engines::audit::log_copies::logged_table::NOW;
+use crate::engines::audit::log_copies::queue;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
 use crate::engines::person::erasure::attribution::key_of;
 use crate::engines::person::erasure::discovery::{self, Discovery, Reason};
@@ -27,7 +28,7 @@ use crate::engines::person::erasure::logged_rows::{self, LoggedRows};
 use crate::engines::person::erasure::row_history::{
     HistoryVersion, RowHistory, RowStatus, history_at,
 };
-use crate::engines::person::erasure::{job, pending, unique_values};
+use crate::engines::person::erasure::{job, queued, unique_values};
 use crate::engines::person::map::defaults;
 use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::link::Link;
@@ -59,7 +60,7 @@ pub enum Lead {
     Departed,
     /// The person has been erased, but the entry was written after the last search for their data.
     /// The next search will read it.
-    Pending,
+    Queued,
 }
 
 impl Lead {
@@ -130,7 +131,7 @@ fn last_search_times(links: &[Link], people: &[ColumnRef]) -> FxHashMap<LinkRefe
     // The last search has skipped the shared rows that were deleted less than `erase_after` before.
     let delay = job::delay_of_shared_rows(links).unwrap_or(0);
 
-    for erasure in pending::all() {
+    for erasure in queued::all() {
         let person = Person {
             ids: vec![erasure.id],
             ..Person::default()
@@ -281,7 +282,7 @@ impl LinkGraph<'_> {
         // A marked person keeps their row, but has departed once they are erased.
         let mut departed = HashSet::new();
         if link.parent.is_none() {
-            let erased = pending::remaining_ids(table, Some(texts.clone()));
+            let erased = queue::people::remaining_ids(table, Some(texts.clone()));
             departed = marks::marked_ids(table, erased);
         }
         let mut deleted: Vec<_> = values
@@ -475,9 +476,7 @@ impl DeletedParents<'_> {
             return Err(Lead::Nobody);
         }
 
-        if let Some(condition) = &link.entry.condition
-            && !discovery::meets(link, history, condition)
-        {
+        if !discovery::meets_condition(link, history) {
             return Err(Lead::Nobody);
         }
 
@@ -536,7 +535,7 @@ impl DeletedParents<'_> {
         if let Some(searched_at) = self.graph.last_searched_at.get(reference)
             && *searched_at <= entry_time
         {
-            return Lead::Pending;
+            return Lead::Queued;
         }
 
         // Read the parent's own foreign keys from its audit entries.

@@ -18,7 +18,6 @@ mod sources;
 use self::leads::LinkGraph;
 use self::search::Leftover;
 use super::erasure::logged_rows::LoggedRows;
-use super::erasure::pending;
 use super::map::defaults;
 use super::starts::queue::ErasureQueue;
 use crate::attachment::argument;
@@ -26,6 +25,7 @@ use crate::attachment::daily::DailyCheck;
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
 use crate::attachment::table::Table;
+use crate::engines::audit::log_copies::queue;
 use crate::engines::audit::log_copies::{self, entries};
 use crate::error::{self, person as errors};
 use crate::pg::catalog::lookup::RelationName;
@@ -92,7 +92,7 @@ fn count(log: &Table) {
     // `maintain()` repeats recent erasures daily, but that task may run after this one. Run it
     // first, because the count skips the entries that the next repetition is expected to erase.
     // Leave a large purge to that task, which commits between its batches.
-    if pending::is_due() {
+    if queue::people::is_due() {
         let queue = ErasureQueue::list();
         if !queue.has_backlog() {
             queue.run_all();

@@ -5,7 +5,7 @@
 //! (`orders.user_id`) or through parent rows (`items.order_id`). An erasure cannot be undone, so
 //! the less certain it is that a link identifies the row's owner, the less it erases.
 
-use super::column_names::{is_creator, only_acts};
+use super::column_names::only_acts;
 use crate::pg::catalog::constraints::KeyAction;
 use serde::{Deserialize, Serialize};
 
@@ -52,8 +52,9 @@ pub enum LinkCase {
     /// The table's only foreign key to people, such as `orders.user_id`, or a person's id that is
     /// the table's primary key. The row is assumed to belong to that person.
     LoneKey,
-    /// The table's only key to people, which does not cascade and is named like `created_by`.
-    LoneCreator,
+    /// The table's only key to people, whose rows may be somebody else's, as those of
+    /// `patients.physician_id` or of a non-cascading `created_by` are.
+    DoubtedKey,
     /// The table's only key to people, which does not cascade and is named like `updated_by`.
     LoneActor,
     /// A key that does not cascade and is named like `updated_by`, in a table that has other keys
@@ -82,7 +83,6 @@ impl LinkCase {
         }
         match self {
             Self::LoneKey if only_acts(column) => Self::LoneActor,
-            Self::LoneKey if is_creator(column) => Self::LoneCreator,
             Self::OneOfSeveral | Self::OtherOwner if only_acts(column) => Self::FurtherActor,
             _ => self,
         }
@@ -103,7 +103,7 @@ impl LinkCase {
             },
             Self::LoneKey if is_reset => ErasureScope::All,
             Self::LoneKey => ErasureScope::Named,
-            Self::LoneCreator => ErasureScope::Deleted,
+            Self::DoubtedKey => ErasureScope::Deleted,
             Self::LoneActor | Self::FurtherActor if is_reset || key.is_nullable => {
                 ErasureScope::Nothing
             }
@@ -160,7 +160,7 @@ mod claims_of_cases {
             (OneOfSeveral, "editor", [Deleted, Deleted, Nothing, Nothing]),
             (OneOfSeveral, "recipient_id", of_deleted_rows),
             (OneOfSeveral, "created_by", of_deleted_rows),
-            (LoneKey, "created_by", [Named, Deleted, Deleted, Deleted]),
+            (DoubtedKey, "physician_id", [Deleted; 4]),
             (LoneKey, "user_id", [Named, Named, Named, All]),
             (Child, "post_id", of_deleted_rows),
             (Child, "reviewer_note_id", of_deleted_rows),

@@ -6,16 +6,15 @@
 //! declared explicitly. Defaults are never stored, so they reflect every migration.
 
 use super::case::{Declaration, LinkCase};
-use super::column_names::{only_acts, refers_to};
+use super::column_names::{is_creator, only_acts, refers_to, suggests_an_owner};
 use super::foreign_keys::{self, ColumnRef, ForeignKeys};
-use super::link::{Link, Withheld, type_column};
+use super::link::{Link, Withheld};
 use crate::attachment::secrets::table_looks_secret;
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::person::spec::{Holds, Id, People};
 use crate::pg::catalog;
 use crate::pg::catalog::constraints::KeyAction;
-use crate::text::generic_key;
 use crate::text::table_name::spells_table;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
@@ -76,7 +75,7 @@ pub fn holds_ids(column: &ColumnRef, keys: &ForeignKeys) -> bool {
 }
 
 /// Sets `Link::people` in each direct link to the tables of people whose ids the column contains. A
-/// column without a foreign key is matched by its type and name.
+/// column without a foreign key has the table that its declaration has stored.
 pub fn assign_people(links: &mut [Link], all: &[Declared], keys: &ForeignKeys) {
     let (holders, accounts) = id_columns(all, keys);
     for link in links
@@ -98,7 +97,7 @@ pub fn assign_people(links: &mut [Link], all: &[Declared], keys: &ForeignKeys) {
                 .get_or_insert(foreign_keys::describe_on_delete(action));
         }
         if link.people.is_empty() && link.action.is_none() {
-            link.people = infer_people(link, all, &holders);
+            link.people = people_without_key(link, all);
         }
     }
 }
@@ -170,68 +169,57 @@ pub fn candidates<'a>(link: &Link, all: &'a [Declared]) -> Vec<&'a Declared> {
     all.iter().filter(fits).collect()
 }
 
-fn literals_of_condition(link: &Link) -> impl Iterator<Item = &str> {
-    let condition = link.entry.condition.as_deref().unwrap_or_default();
-    condition.split('\'').skip(1).step_by(2)
-}
-
-/// Checks whether the link shows that it references `table`, as another table's foreign key of the
-/// same name does. That key alone proves nothing: `announcements.author_id` may reference `admins`,
-/// while `diaries.author_id` has the ids of users.
-fn confirms_namesake(link: &Link, table: &str) -> bool {
-    let column = &link.column.name;
-    let mut classes =
-        literals_of_condition(link).filter_map(|one| one.rsplit([':', '\\', '.']).next());
-    // `declare_rows` gives an undeclared polymorphic key a condition that selects `table`.
-    link.is_default() && type_column(&link.table, column).is_some()
-        || classes.any(|class| spells_table(class, table))
-        || generic_key::stem(column).is_some_and(|stem| spells_table(&stem.concat(), table))
-}
-
-/// Guesses which of its [`candidates`] a column references. Uuids are globally unique, so all
-/// tables with uuids are returned. But id 7 may exist in both `users` and `admins`, so at most one
-/// other table is chosen: by the column's name (`admin_id`), by its declared condition
-/// (`owner_type = 'Admin'`), or by a foreign key of the same name elsewhere, if `is_confirmed`.
-fn infer_people(link: &Link, all: &[Declared], holders: &[HashSet<ColumnRef>]) -> Vec<Oid> {
+/// Returns the tables of people that a column without a foreign key references.
+///
+/// A declaration stores the table, so that a later rename or a second table changes nothing. Without
+/// one, all candidates with uuids count, because those are globally unique. But id 7 may exist in
+/// both `users` and `admins`, so the column's name (`admin_id`) or its condition
+/// (`owner_type = 'Admin'`) must then name one of them.
+fn people_without_key(link: &Link, all: &[Declared]) -> Vec<Oid> {
     let mut fitting = candidates(link, all);
-    if fitting
-        .iter()
-        .filter(|people| people.id != Some(Id::Uuid))
-        .count()
-        > 1
-    {
-        let is_in_condition = |people: &Declared| {
-            literals_of_condition(link)
-                .any(|value| spells_table(value, &people.table.name.relation))
+    let has_uuids = |people: &Declared| people.id == Some(Id::Uuid);
+    if let Some(stored) = &link.entry.people {
+        fitting.retain(|people| people.table.name.to_string() == *stored);
+    } else if fitting.iter().filter(|people| !has_uuids(people)).count() > 1 {
+        let condition = link.entry.condition.as_deref().unwrap_or_default();
+        let is_named = |people: &&&Declared| {
+            let table = &people.table.name.relation;
+            let mut literals = condition.split('\'').skip(1).step_by(2);
+            refers_to(&link.column.name, table) || literals.any(|one| spells_table(one, table))
         };
-        let has_namesake = |people: &Declared| {
-            let own = all
-                .iter()
-                .zip(holders)
-                .filter(|(one, _)| one.table.oid == people.table.oid);
-            own.flat_map(|(_, columns)| columns)
-                .any(|column| column.name == link.column.name)
-                && confirms_namesake(link, &people.table.name.relation)
-        };
-        let tests: [&dyn Fn(&Declared) -> bool; 3] = [
-            &|people| refers_to(&link.column.name, &people.table.name.relation),
-            &is_in_condition,
-            &has_namesake,
-        ];
-        let named = tests.iter().find_map(|test| {
-            match fitting
-                .iter()
-                .filter(|people| test(people))
-                .collect::<Vec<_>>()[..]
-            {
-                [people] => Some(people.table.oid),
-                _ => None,
-            }
-        });
-        fitting.retain(|people| people.id == Some(Id::Uuid) || Some(people.table.oid) == named);
+        let named: Vec<_> = fitting
+            .iter()
+            .filter(is_named)
+            .map(|one| one.table.oid)
+            .collect();
+        fitting.retain(|people| has_uuids(people) || named == [people.table.oid]);
     }
-
     fitting.iter().map(|people| people.table.oid).collect()
+}
+
+/// Returns why the rows of a table's only key to people may not be that person's. It is `None` for
+/// a key such as `orders.user_id`, if that cascades or is NOT NULL.
+fn doubt_about_lone_key(link: &Link, people: &Table, keys: &ForeignKeys) -> Option<Withheld> {
+    let name = &link.column.name;
+    let is_named_after = |table: &Table| suggests_an_owner(name, &table.name.relation);
+    let has_other_role = || {
+        !is_named_after(people)
+            && link.table.primary_key() != [name.as_str()]
+            && keys.parent(&link.column).is_some_and(|parent| {
+                parent.referenced[0] != *name
+                    && !Table::of(parent.table).is_some_and(|table| is_named_after(&table))
+            })
+    };
+
+    if table_looks_secret(&link.table) {
+        Some(Withheld::Secret)
+    } else if link.can_outlive() && is_creator(name) {
+        Some(Withheld::Creator)
+    } else if link.can_outlive() && link.is_nullable {
+        Some(Withheld::Outliving)
+    } else {
+        has_other_role().then_some(Withheld::OtherRole)
+    }
 }
 
 struct Defaults<'a> {
@@ -413,9 +401,12 @@ impl Defaults<'_> {
             LinkCase::LoneActor | LinkCase::FurtherActor => Some(Withheld::Acting),
             LinkCase::OneOfSeveral => Some(Withheld::Several),
             LinkCase::Child => Some(Withheld::Indirect),
-            _ if !is_key && table_looks_secret(&link.table) => Some(Withheld::Secret),
-            _ => None,
+            _ if is_key => None,
+            _ => doubt_about_lone_key(&link, people, self.keys),
         };
+        if link.case == LinkCase::LoneKey && link.withheld.is_some() {
+            link.case = LinkCase::DoubtedKey;
+        }
         link.entry.exported = link.withheld.is_none();
         link.entry.erasure = Some(foreign_keys::describe_on_delete(action));
         link.people = vec![people.oid];

@@ -1,9 +1,13 @@
 //! Reads the database's foreign keys column by column, so that the personal data map can follow
 //! them from a table of people, such as `users`, to `orders.user_id` and `items.order_id`.
 
+use crate::attachment::store;
 use crate::attachment::table::Table;
-use crate::pg::catalog::constraints;
-use crate::pg::catalog::constraints::KeyAction;
+use crate::engines::audit::log_copies::AuditedTable;
+use crate::engines::person::spec::Entry;
+use crate::pg::catalog::constraints::{self, ForeignKey, KeyAction};
+use crate::pg::catalog::{columns, lookup};
+use crate::text::generic_key::is_type_of;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
@@ -64,6 +68,27 @@ pub fn describe_on_delete(on_delete: KeyAction) -> String {
     .to_owned()
 }
 
+/// Returns the partitioned table for which a partition's own foreign key counts, because writes
+/// through that table are logged under its name. Returns `None` if the column can mean something
+/// else in another partition, or if the partition is declared or audited by itself.
+fn partitioned_table_for(key: &ForeignKey, all: &[ForeignKey]) -> Option<Oid> {
+    let root_of = |table| lookup::is_partition(table).then(|| lookup::ancestors(table).pop())?;
+    let root = root_of(key.table)?;
+    let names = key.column_names();
+
+    let has_rival = all.iter().any(|other| {
+        other.referenced != key.referenced
+            && root_of(other.table) == Some(root)
+            && other.column_names() == names
+    });
+    let has_type_column = columns::all(root)
+        .iter()
+        .any(|column| names.iter().any(|name| is_type_of(&column.name, name)));
+    let is_separate = store::has::<Entry>(key.table)
+        || AuditedTable::of(root).is_none() && AuditedTable::of(key.table).is_some();
+    (!has_rival && !has_type_column && !is_separate).then_some(root)
+}
+
 #[derive(Default)]
 pub struct ForeignKeys(Vec<ForeignKeyColumn>);
 
@@ -78,12 +103,25 @@ impl ForeignKeys {
 
     fn of_tables(table: Option<Oid>) -> ForeignKeys {
         let mut references = Vec::new();
-        for key in constraints::declared_foreign_keys(table) {
+        let mut keys = constraints::declared_foreign_keys(table);
+        for partition in table.into_iter().flat_map(lookup::partitions) {
+            keys.extend(constraints::declared_foreign_keys(Some(partition)));
+        }
+
+        let mut seen = HashSet::new();
+        for key in &keys {
+            let owner = partitioned_table_for(key, &keys).unwrap_or(key.table);
+            if table.is_some_and(|table| ![owner, key.table].contains(&table))
+                || owner != key.table && !seen.insert((owner, key.column_names(), key.referenced))
+            {
+                continue;
+            }
+
             let pairs = key.column_names().into_iter().zip(key.referenced_names());
             let pairs = pairs.take(key.columns.len() - usize::from(key.is_temporal));
             references.extend(pairs.map(|(own, referenced)| ForeignKeyColumn {
                 constraint: key.oid,
-                child: ColumnRef::new(key.table, &own),
+                child: ColumnRef::new(table.unwrap_or(owner), &own),
                 parent: ColumnRef::new(key.referenced, &referenced),
                 is_alone: key.columns.len() == 1,
                 action: key.on_delete,

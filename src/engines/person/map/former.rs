@@ -11,7 +11,8 @@
 //! the database owner can write to the table.
 
 use super::case::{Declaration, ErasureScope, LinkCase};
-use super::foreign_keys::{ForeignKeys, Parent};
+use super::condition::{ConditionValues, LoggedCondition};
+use super::foreign_keys::{ColumnRef, ForeignKeys, Parent};
 use super::link::{Ended, Link};
 use super::personal_columns::{DroppedColumn, ValueColumn};
 use crate::attachment::argument;
@@ -26,7 +27,7 @@ use pgrx::Uuid;
 use pgrx::datum::TimestampWithTimeZone;
 use pgrx::pg_sys::Oid;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 pub const TABLE: &str = "former_link";
 
@@ -107,6 +108,16 @@ pub struct FormerLink {
     is_forgotten: bool,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     dropped_columns: Vec<DroppedColumn>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_other_party: bool,
+    /// The link exported its rows without a declaration.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    was_exported: bool,
+    /// The condition of a polymorphic key. [`FormerLink::store`] replaces it by `met_by`.
+    #[serde(skip)]
+    condition: Option<LoggedCondition>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    met_by: Option<Vec<ConditionValues>>,
 }
 
 impl FormerLink {
@@ -114,10 +125,9 @@ impl FormerLink {
     /// logs stays empty until [`FormerLink::store`].
     pub fn of(link: &Link, people: Option<Oid>) -> FormerLink {
         let names = |table| Some(TableNames::of(&RelationName::of(table)?));
-        // A polymorphic column needs its condition, such as `owner_type = 'User'`, to select the
-        // right rows. That cannot be evaluated without the table, so the former link erases
-        // nothing.
-        let needs_condition = link.action.is_none() && link.entry.condition.is_some();
+        // On a foreign key, a condition only limits the export.
+        let condition = link.entry.condition.as_ref();
+        let condition = condition.filter(|_| link.action.is_none());
 
         FormerLink {
             people: people.and_then(names),
@@ -131,16 +141,16 @@ impl FormerLink {
                 .parent
                 .as_ref()
                 .and_then(|parent| Some((names(parent.table)?, parent.referenced.clone()))),
-            takes: if needs_condition {
-                ErasureScope::Nothing
-            } else {
-                link.erasure_scope()
-            },
+            takes: link.erasure_scope(),
             is_nullable: link.is_nullable,
             is_owned: link.is_owned(),
             logs: Vec::new(),
             is_forgotten: false,
             dropped_columns: Vec::new(),
+            has_other_party: link.has_other_party,
+            was_exported: link.is_default() && link.entry.exported,
+            condition: condition.map(|sql| LoggedCondition::new(&link.table, sql)),
+            met_by: None,
         }
     }
 
@@ -149,12 +159,13 @@ impl FormerLink {
         FormerLink {
             is_forgotten: true,
             dropped_columns: columns,
+            condition: None,
             ..self.clone()
         }
     }
 
-    /// Inserts the link into `former_link`. Does nothing if all of its audit `logs` have been
-    /// dropped.
+    /// Inserts the link into `former_link`. Does nothing if it has no audit log left, unless its
+    /// rows were exported.
     pub fn store(mut self, logs: &[(Oid, EntryNames)], ended_at: TimestampWithTimeZone) {
         self.logs = logs
             .iter()
@@ -162,7 +173,20 @@ impl FormerLink {
                 Some((TableNames::of(&RelationName::of(*log)?), names.clone()))
             })
             .collect();
-        if !self.logs.is_empty() {
+
+        if let Some(condition) = &self.condition {
+            let at = ended_at.into_inner();
+            let mut met_by = BTreeSet::new();
+            for (log, names) in logs {
+                if let Some(mut logged) = LoggedTable::from_stored_names(*log, names, at) {
+                    logged.role = logged.log().owner;
+                    met_by.extend(condition.logged_matches(&logged, at));
+                }
+            }
+            self.met_by = Some(met_by.into_iter().collect());
+        }
+
+        if !self.logs.is_empty() || self.was_exported {
             state::as_owner_of(TABLE, || {
                 query::execute(
                     Uncached(INSERT),
@@ -244,6 +268,7 @@ impl FormerLink {
             takes: self.takes,
             parent: None,
             logs: logs.collect(),
+            met_by: self.met_by,
         };
         if ended.logs.is_empty() {
             return None;
@@ -281,6 +306,7 @@ impl FormerLink {
         Some(Link {
             ended: Some(ended),
             is_nullable: self.is_nullable,
+            has_other_party: self.has_other_party,
             ..link
         })
     }
@@ -376,7 +402,8 @@ fn resolve(stored: &[StoredLink], people: Option<Oid>) -> Vec<Link> {
         // A dropped key to `users.email` leads to the person directly, which `Link::is_direct` sees
         // in `people`. Otherwise an erasure would apply the rules for a child of her rows to it.
         let parent = link.parent.as_ref().map(|parent| parent.table);
-        link.people.extend(people.filter(|_| parent == people));
+        link.people
+            .extend(people.filter(|_| parent.is_none() || parent == people));
         Some(link)
     })
     .collect()
@@ -422,6 +449,8 @@ pub fn merge(
             && let Some(ended) = &mut link.ended
         {
             ended.takes = present.erasure_scope();
+            ended.met_by = None;
+            link.has_other_party = present.has_other_party;
             link.entry.condition = match present.action {
                 None => present.entry.condition.clone(),
                 Some(_) => None,
@@ -431,6 +460,23 @@ pub fn merge(
 
     links.extend(former);
     links
+}
+
+/// Returns the existing columns through which the rows of `people` were exported by default before
+/// their link ended.
+pub fn exported_columns(people: Oid) -> HashSet<ColumnRef> {
+    let mut found = HashSet::new();
+    for StoredLink { link, .. } in read() {
+        if link.was_exported
+            && !link.is_forgotten
+            && link.leads_to(Some(people))
+            && let Some(table) = link.table.tables().next()
+            && let Some(column) = link.columns.first().and_then(|name| table.column(name))
+        {
+            found.insert(ColumnRef::new(table.oid, &column.name));
+        }
+    }
+    found
 }
 
 /// Checks whether a former link of the same column as `link` still erases log entries.

@@ -9,11 +9,14 @@
 
 pub mod case;
 pub mod column_names;
+pub mod condition;
 pub mod defaults;
 pub mod foreign_keys;
 pub mod former;
+pub mod gaps;
 pub mod link;
 pub mod personal_columns;
+pub mod polymorphic;
 pub mod search;
 
 use self::foreign_keys::{ColumnRef, ForeignKeys};
@@ -126,7 +129,11 @@ fn read_links(undeclared: Option<&ColumnRef>) -> Vec<Link> {
         if !people.is_empty() {
             defaults::add(&mut links, &people, &keys);
         }
+        for link in &mut links {
+            link.lacks_condition = polymorphic::lacks_condition(link);
+        }
         link::mark_other_parties(&mut links);
+        link::mark_unreached(&mut links);
         for link in links.iter_mut().filter(|link| link.entry.is_shared()) {
             let sentences = [link.entry.erasure.as_deref(), Some(ERASURE_OF_SHARED_ROWS)];
             let sentences: Vec<_> = sentences.into_iter().flatten().collect();

@@ -154,7 +154,7 @@ impl ValueColumn {
         match self.answer {
             ColumnAnswer::No => false,
             _ if link.is_direct() && self.is_copy_for(link) => true,
-            ColumnAnswer::Personal => !is_about_somebody_else(link) && !link.has_other_owner,
+            ColumnAnswer::Personal => !is_about_somebody_else(link) && !link.has_other_party,
             ColumnAnswer::Missing => {
                 self.looks_personal && self.copied_for.is_empty() && finds_own_rows(link)
             }
@@ -163,7 +163,8 @@ impl ValueColumn {
 
     /// Checks whether the column is personal in a row of `link` in which the person's removal
     /// overwrites it. An order's `status` is not when a seller leaves, because the entries with its
-    /// former values are the buyer's.
+    /// former values are the buyer's. The answer `personal` does not say whether a review's
+    /// `signature` is the author's or the seller's, so the seller's key needs this evidence too.
     pub fn is_personal_if_removed(&self, link: &Link) -> bool {
         match self.answer {
             ColumnAnswer::No => false,
@@ -172,12 +173,9 @@ impl ValueColumn {
         }
     }
 
-    /// Checks whether the column is personal in a row of `link` in which it was blanked, or was
-    /// overwritten after the removal. The answer `personal` does not say whether a review's
-    /// `signature` is the author's or the seller's, so the seller's key needs that evidence.
-    pub fn is_personal_if_blanked(&self, link: &Link) -> bool {
-        self.is_personal_for(link)
-            || self.answer == ColumnAnswer::Personal && !is_about_somebody_else(link)
+    /// Checks whether an erasure through `link` can remove the column's values.
+    pub fn can_be_personal_for(&self, link: &Link) -> bool {
+        self.answer == ColumnAnswer::Personal || self.is_personal_for(link)
     }
 
     /// Checks whether the column is personal without an answer, at least for some link. This is
@@ -288,7 +286,7 @@ fn is_about_somebody_else(link: &Link) -> bool {
 /// Returns the column `erasure` of `personal_data()`, which ends with the link's personal columns.
 pub fn describe_erasure(link: &Link) -> Option<String> {
     let erasure = link.entry.erasure.clone();
-    if !has_staying_rows(link) {
+    if !has_staying_rows(link) || link.is_guess() {
         return erasure;
     }
 

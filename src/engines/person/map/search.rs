@@ -6,9 +6,9 @@
 //! visited once per link, so cyclic foreign keys are safe.
 
 use super::foreign_keys::ColumnRef;
-use super::link::Link;
+use super::link::{Link, RowState};
 use crate::attachment::table::Table;
-use crate::engines::person::spec::{Holds, Id, Role};
+use crate::engines::person::spec::{Holds, Id, Role, is_citext};
 use crate::error::{self, person as errors};
 use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::catalog::{lookup, operators};
@@ -44,6 +44,7 @@ pub fn start(links: &[Link], person: &Person) -> ValuesByLink {
 
 /// One step of the search: read the rows in which `link` has one of the new `values`, to get the
 /// values for its child links.
+#[derive(Clone)]
 pub struct Visit<'a> {
     pub link_index: usize,
     pub link: &'a Link,
@@ -127,30 +128,44 @@ pub fn in_tables(links: &[Link], person: &Person) -> ValuesByLink {
 /// Selects the live rows that match the visit's values, as the table's owner, and returns the keys
 /// that child links reference. Returns no keys for a link that a migration has removed.
 pub fn read_table(visit: &Visit, person: &Person) -> Referenced {
-    let Visit {
-        link, values, keys, ..
-    } = visit;
-    let read = |key: &&[String]| {
-        if link.ended.is_some()
-            || key
-                .iter()
-                .any(|name| lookup::column_number(link.table.oid, name).is_none())
-        {
+    let read = |key: &&[String]| read_key(visit, key, person);
+    visit.keys.iter().map(read).collect()
+}
+
+fn read_key(visit: &Visit, key: &[String], person: &Person) -> Vec<LinkValue> {
+    let link = visit.link;
+    let is_missing = |name: &String| lookup::column_number(link.table.oid, name).is_none();
+    if link.ended.is_some() || key.iter().any(is_missing) {
+        return Vec::new();
+    }
+
+    let texts = key
+        .iter()
+        .map(|column| format!("t.{}::text", quote_ident(column)));
+    let texts = texts.collect::<Vec<_>>().join(", ");
+    let sql = format!(
+        "SELECT ARRAY[{texts}] FROM {} t WHERE {} AND ROW({texts}) IS NOT NULL",
+        link.table.name,
+        condition(link, &visit.values, person)
+    );
+    as_owner(link.table.owner, || query::values(&sql, &[]))
+}
+
+/// Reads the table like [`read_table`], but only for the child links to which an erasure descends
+/// from rows in this state.
+pub fn read_passed_keys(
+    links: &[Link],
+    visit: &Visit,
+    row: RowState,
+    person: &Person,
+) -> Referenced {
+    let read = |(child, key): (&usize, &&[String])| {
+        if !visit.link.passes_key_to(&links[*child], row) {
             return Vec::new();
         }
-
-        let texts = key
-            .iter()
-            .map(|column| format!("t.{}::text", quote_ident(column)));
-        let texts = texts.collect::<Vec<_>>().join(", ");
-        let sql = format!(
-            "SELECT ARRAY[{texts}] FROM {} t WHERE {} AND ROW({texts}) IS NOT NULL",
-            link.table.name,
-            condition(link, values, person)
-        );
-        as_owner(link.table.owner, || query::values(&sql, &[]))
+        read_key(visit, key, person)
     };
-    keys.iter().map(read).collect()
+    visit.children.iter().zip(&visit.keys).map(read).collect()
 }
 
 /// Returns an SQL condition on the alias `t` that selects the rows in which the link has one of
@@ -175,8 +190,14 @@ pub fn condition(link: &Link, values: &[LinkValue], person: &Person) -> String {
         ),
     };
 
+    // A foreign key compares as the referenced column does, so `Ada` is not the `text` key `ada`.
+    let is_exact = is_citext(key.base)
+        && link.entry.holds != Holds::Address
+        && (link.referenced_column()).is_some_and(|other| !is_citext(other.base_type));
+
     let conditions = [
         Some(found),
+        is_exact.then(|| format!("{}::text = ANY ({ids}::text[])", key.column)),
         has_whole_key(link, values),
         link.entry.condition.clone(),
     ];

@@ -58,7 +58,7 @@ pub fn sections(all: &[OpenQuestions]) -> Vec<Finding> {
         sections.push(
             Finding::warning("", "")
                 .with_heading("Are these rows a user's data?")
-                .with_explanation("The defaults apply to a table until you answer its line.")
+                .with_explanation("Until you answer, export_person_of fails, and erasures skip the live rows of these tables.")
                 .with_fix(Fix::repair(INSTRUCTION, sql))
                 .with_fixes(exported.into_iter().chain(unlinked).map(Fix::advice)),
         );

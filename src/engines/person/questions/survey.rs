@@ -15,6 +15,8 @@ use std::collections::HashSet;
 /// What is known about the whole database, for all tables of people.
 pub struct SurveyedSchema<'a> {
     pub engines: &'a [&'static Engine],
+    /// Includes the questions that only the entries of an audit log raise.
+    pub reads_logs: bool,
     pub links: Vec<Link>,
     pub keys: ForeignKeys,
     /// The application's tables, of any owner, ordered by name.

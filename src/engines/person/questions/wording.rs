@@ -11,8 +11,7 @@ use crate::attachment::feature::Engine;
 use crate::attachment::fix::{FixStatement, select};
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
-use crate::engines::person::map::case::LinkCase;
-use crate::engines::person::map::column_names::{models_of, only_acts, suggests_an_owner};
+use crate::engines::person::map::column_names::{models_of, only_acts};
 use crate::engines::person::map::defaults::{self, Declared};
 use crate::engines::person::map::foreign_keys::ForeignKeys;
 use crate::engines::person::map::former;
@@ -25,7 +24,7 @@ use pgrx::pg_sys::Oid;
 const IS_OWN: &str = "if the rows are the person's";
 const STAYS_SECRET: &str = "to keep each choice secret";
 pub(super) const OTHERWISE: &str = "otherwise";
-const NO_ERASES_NOTHING: &str = "so the answer no erases nothing (only if it has the ids of these people, call declare_personal_data with exported => false instead)";
+const INSTEAD_OF_NO: &str = "so instead of no, call declare_personal_data with exported => false if it has the ids of these people, or else with holds => 'nobody'";
 const ONLY_ACTED: &str = "names a person who may only have acted on the row";
 
 #[derive(Default)]
@@ -35,6 +34,8 @@ pub struct Question {
     /// Alternative calls, each preceded by its condition, such as "if the rows are the person's".
     pub(super) choices: Vec<(&'static str, String)>,
     copies: Option<CopiedColumns>,
+    /// No answer changes the export, so the question does not block it.
+    pub(super) concerns_only_erasure: bool,
 }
 
 impl Question {
@@ -57,6 +58,13 @@ impl Question {
     /// Returns a sentence that needs no answer, and is only listed in `personal_data_left_out`.
     pub(super) fn remark(text: String) -> Question {
         Question::choice(text, Vec::new())
+    }
+
+    pub(super) fn only_about_erasure(self) -> Question {
+        Question {
+            concerns_only_erasure: true,
+            ..self
+        }
     }
 
     pub(super) fn is_remark(&self) -> bool {
@@ -88,7 +96,10 @@ impl Question {
         if link.is_nullable && question.copies.is_none() {
             return Question::remark(question.text);
         }
-        question
+        Question {
+            concerns_only_erasure: link.is_nullable,
+            ..question
+        }
     }
 
     /// Returns the question about an undeclared foreign key to `auth.users`, which the map ignores.
@@ -113,7 +124,8 @@ impl Question {
                 ("if it holds ids, repeat your call", repetition),
                 (OTHERWISE, undeclare_call(link)),
             ];
-            return Some(Question::choice(about(link, doubt), calls));
+            // The owner has declared the column, so this only asks for a confirmation.
+            return Some(Question::choice(about(link, doubt), calls).only_about_erasure());
         }
 
         if let Some(copies) = CopiedColumns::never_erased(link) {
@@ -124,7 +136,7 @@ impl Question {
             let calls = vec![("to retain the copies in the log", copies.call("no"))];
             return Some(Question {
                 copies: Some(copies),
-                ..Question::choice(about(link, &doubt), calls)
+                ..Question::choice(about(link, &doubt), calls).only_about_erasure()
             });
         }
 
@@ -135,23 +147,14 @@ impl Question {
                 "is left out of the export, because the table seems to hold secrets",
                 "looks secret",
             ),
-            None if link.case == LinkCase::LoneCreator => {
-                ("may name a person who only entered the row", "exported now")
-            }
-            None if link.is_default() && link.is_nullable && link.can_outlive() => {
-                ("has rows that can outlive the person", "exported now")
-            }
-            None if link.case == LinkCase::LoneKey && has_other_role(link) => (
-                "may name somebody whom the rows do not describe",
-                "exported now",
-            ),
+            Some(Withheld::Creator) => ("may name a person who only entered the row", ""),
+            Some(Withheld::Outliving) => ("has rows that can outlive the person", ""),
+            Some(Withheld::OtherRole) => ("may name somebody whom the rows do not describe", ""),
             _ => return None,
         };
 
         let is_hidden = is_hidden_from_person(link, engines);
-        Some(if is_hidden && link.entry.exported {
-            Question::choice(about(link, doubt), vec![(STAYS_SECRET, link.call(false))])
-        } else if is_hidden || link.people.contains(&link.table.oid) {
+        Some(if is_hidden || link.people.contains(&link.table.oid) {
             // A user's row is never somebody else's, whatever `users.inviter_id` says.
             Question::remark(about(link, doubt))
         } else if link.withheld == Some(Withheld::Acting) {
@@ -176,7 +179,7 @@ impl Question {
             ),
             (OTHERWISE, copies.call("no")),
         ];
-        Some(Question::choice(about(link, &doubt), calls))
+        Some(Question::choice(about(link, &doubt), calls).only_about_erasure())
     }
 
     /// Returns the question whether a column without a foreign key, but with a name like `user_id`,
@@ -209,11 +212,14 @@ impl Question {
         if !is_hidden && leads_to_people(&mut link) {
             let note = match describe_type_condition(&link) {
                 Some(condition) => format!(
-                    "where {condition}, in any spelling, but no foreign key, {NO_ERASES_NOTHING}"
+                    "where {condition}, in any spelling, but no foreign key, {INSTEAD_OF_NO}"
                 ),
-                None => format!("no foreign key, {NO_ERASES_NOTHING}"),
+                None => format!("no foreign key, {INSTEAD_OF_NO}"),
             };
-            return Question::of_key(&link, doubt, OfferKind::Unmapped, &note);
+            return Question {
+                concerns_only_erasure: link.is_nullable && only_acts(&link.column.name),
+                ..Question::of_key(&link, doubt, OfferKind::Unmapped, &note)
+            };
         }
 
         // `declare_rows` could not tell which of several tables of people the column references.
@@ -226,7 +232,10 @@ impl Question {
             calls_for_each_table(&link, &declared)
         };
         calls.push((OTHERWISE, dismissal(&link.table, &link.column.name)));
-        Question::choice(about(&link, doubt), calls)
+        Question {
+            concerns_only_erasure: is_hidden,
+            ..Question::choice(about(&link, doubt), calls)
+        }
     }
 
     /// Returns the question which table of people a declared column references, if it has no
@@ -235,7 +244,10 @@ impl Question {
         let doubt = "has no foreign key, and fits several tables of people";
         let mut calls = calls_for_each_table(link, declared);
         calls.push((OTHERWISE, dismissal(&link.table, &link.column.name)));
-        Question::choice(about(link, doubt), calls)
+        Question {
+            concerns_only_erasure: !link.entry.exported,
+            ..Question::choice(about(link, doubt), calls)
+        }
     }
 }
 
@@ -249,13 +261,12 @@ fn calls_for_each_table(link: &Link, declared: &[Declared]) -> Vec<(&'static str
 
 /// Returns the call which declares that a column without a foreign key references `people`. If the
 /// column is declared already, a second call restores the other settings, such as `exported`.
-pub fn call_for_people(link: &Link, people: &Table) -> String {
+fn call_for_people(link: &Link, people: &Table) -> String {
     let call = parent_call(&link.table, &link.column.name, people);
     if link.is_default() {
         return call;
     }
 
-    // `declare_personal_data` keeps the parent only if it is given a condition.
     let condition = (link.entry.condition.clone())
         .or_else(|| type_condition(&link.table, &link.column.name, &[people.oid]))
         .unwrap_or("true".to_owned());
@@ -265,20 +276,6 @@ pub fn call_for_people(link: &Link, people: &Table) -> String {
     };
     let settings = unmet_conditions::calls(&link.table, &entry, condition);
     format!("{call}; {settings}")
-}
-
-/// Checks for a foreign key such as `patients.physician_id`, which is not its table's primary key,
-/// and is named neither after what it references nor like an owner.
-fn has_other_role(link: &Link) -> bool {
-    let name = &link.column.name;
-    let is_named_after = |table: &Oid| {
-        Table::of(*table).is_some_and(|table| suggests_an_owner(name, &table.name.relation))
-    };
-    if link.people.iter().any(is_named_after) || link.table.primary_key() == [name.as_str()] {
-        return false;
-    }
-    let parent = ForeignKeys::of_table(link.table.oid).parent(&link.column);
-    parent.is_some_and(|parent| parent.referenced[0] != *name && !is_named_after(&parent.table))
 }
 
 pub(super) fn about(link: &Link, doubt: &str) -> String {
@@ -311,7 +308,7 @@ pub(super) fn undeclare_call(link: &Link) -> String {
 }
 
 /// Returns the call which declares that a column leads to no person.
-pub(super) fn dismissal(table: &Table, column: &str) -> String {
+pub fn dismissal(table: &Table, column: &str) -> String {
     holds_call(table, column, &holds_of_dismissal(table, column).name())
 }
 

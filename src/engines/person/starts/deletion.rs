@@ -12,14 +12,16 @@
 use super::marks;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::engines::audit::log_copies::queue;
+use crate::engines::audit::log_copies::queue::people::PersonRow;
+use crate::engines::audit::log_copies::queue::state::ErasureState;
 use crate::engines::audit::log_copies::waiting::{self, WaitCause};
 use crate::engines::person::erasure::discovery::{Discovery, Reason};
 use crate::engines::person::erasure::found::FoundKeys;
 use crate::engines::person::erasure::job::{self, Job};
-use crate::engines::person::erasure::pending::{self, PendingKind};
-use crate::engines::person::map::case::ErasureScope;
+use crate::engines::person::erasure::queued;
 use crate::engines::person::map::foreign_keys::ColumnRef;
-use crate::engines::person::map::link::Link;
+use crate::engines::person::map::link::{Link, RowState};
 use crate::engines::person::map::search::{self, Person, Visit};
 use crate::engines::person::map::{self, defaults};
 use crate::error::person as errors;
@@ -60,6 +62,7 @@ struct Deleted {
     /// The keys of the person's rows that child tables reference, as found at the time of the
     /// DELETE.
     values: FoundKeys,
+    row_hash: Option<String>,
 }
 
 #[derive(Default)]
@@ -92,7 +95,8 @@ pub fn queue_erasure(source: DeletedFrom, removal: Removal, old: impl Fn(&str) -
     let Some(id) = old(&source.key.name) else {
         return;
     };
-    if links.is_empty() {
+    // The deletion of an account is stored in any case, because the backup guide's job lists it.
+    if links.is_empty() && source.people.is_some() {
         return;
     }
 
@@ -108,9 +112,19 @@ pub fn queue_erasure(source: DeletedFrom, removal: Removal, old: impl Fn(&str) -
         source,
         id,
         values,
+        row_hash: None,
     };
     QUEUE.with_borrow_mut(|queue| queue.deleted.push(deleted));
     deferred::at_commit(Stage::Erasure, erase_queued);
+}
+
+/// Adds the hash of the deleted row to the erasure that [`queue_erasure`] has just queued for `id`.
+pub fn add_row_hash(id: &str, hash: impl FnOnce() -> Option<String>) {
+    let is_queued = |queue: &DeletedPeople| queue.deleted.last().is_some_and(|last| last.id == id);
+    if QUEUE.with_borrow(is_queued) {
+        let hash = hash();
+        QUEUE.with_borrow_mut(|queue| queue.deleted.last_mut().map(|last| last.row_hash = hash));
+    }
 }
 
 /// Queues a mark again under the person's new primary key, if this transaction has set the mark.
@@ -141,17 +155,14 @@ fn parent_keys(
     };
     let mut values = search::start(links, &person);
     let read = |visit: &Visit| {
-        // With ON DELETE SET NULL the row survives, as does a shared row without a foreign key, and
-        // this link erases only deleted rows. Do not collect the row's key, or the entries of its
-        // children would be erased.
         let link = visit.link;
-        let survives = link.action == Some(KeyAction::Reset)
-            || link.action.is_none() && link.entry.is_shared();
-        if survives && link.erasure_scope() == ErasureScope::Deleted {
-            return Vec::new();
-        }
         if link.column != source.key {
-            return search::read_table(visit, &person);
+            // The cascade of a key to the person has not run yet, but is certain to delete the row.
+            let row = match link.action {
+                Some(KeyAction::Cascade) if link.is_direct() => RowState::Deleted,
+                _ => RowState::Live,
+            };
+            return search::read_passed_keys(links, visit, row, &person);
         }
         let value = |key: &[String]| key.iter().map(|column| old(column)).collect();
         visit
@@ -262,7 +273,10 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
         let may_wait = |one: &mut Deleted| !one.is_early && !requested.contains(&one.id);
         let mut ids = Vec::new();
         for one in deleted.extract_if(.., may_wait) {
-            pending::write(table, &one.id, one.values, PendingKind::Waiting);
+            store(table, &one.id, one.values, ErasureState::Waiting);
+            if one.row_hash.is_some() {
+                queued::set_row_hash(table, vec![one.id.clone()], one.row_hash);
+            }
             ids.push(one.id);
         }
         waiting::add(table, ids, delay);
@@ -273,12 +287,12 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
 
     // If a legal hold defers the erasure, only store the people. `maintain()` erases them
     // afterwards.
-    if let Some(log) = job.find_log(LoggedTable::defers_erasure) {
-        if !pending::exists() {
+    if let Some(log) = job.find_log(LoggedTable::postpones_erasure) {
+        if !crate::state::has_table(queue::people::TABLE) {
             crate::error::raise(errors::erasure_waits(&log));
         }
         for one in deleted {
-            pending::write(source.key.table, &one.id, one.values, PendingKind::Waiting);
+            store(source.key.table, &one.id, one.values, ErasureState::Waiting);
         }
         return;
     }
@@ -294,10 +308,25 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
 
     // Store the people first, because `maintain()` also locks them before their log entries.
     for one in deleted {
-        pending::write(source.key.table, &one.id, one.values, PendingKind::Deleted);
+        store(
+            source.key.table,
+            &one.id,
+            one.values,
+            ErasureState::Repeating,
+        );
     }
     let added = job.run(&person, known.clone()).without(&known);
     job.store_keys(person.ids, added);
+}
+
+fn store(people: Oid, id: &str, parents: FoundKeys, state: ErasureState) {
+    queued::write(
+        people,
+        vec![id.to_owned()],
+        parents,
+        state,
+        PersonRow::Deleted,
+    );
 }
 
 /// Removes from `deleted` the people who were already waiting because of their mark, and stores
@@ -325,7 +354,7 @@ fn keep_deadlines_of_marks(people: Oid, deleted: &mut Vec<Deleted>) {
     };
     let mut ids = Vec::new();
     for one in deleted.extract_if(.., keeps_deadline) {
-        pending::write(people, &one.id, one.values, PendingKind::Waiting);
+        store(people, &one.id, one.values, ErasureState::Waiting);
         ids.push(one.id);
     }
     waiting::add_with_last_deadline(people, ids);
@@ -344,10 +373,10 @@ fn delay_of(source: &DeletedFrom, job: &Job) -> Option<i64> {
 /// not wait. A call that found no row in an earlier transaction was about a previous holder of the id.
 fn requested_ids(people: Oid, deleted: &[Deleted]) -> HashSet<String> {
     let ids = deleted.iter().map(|one| one.id.clone()).collect();
-    let mut stored = pending::of_people(people, ids);
+    let mut stored = queued::of_people(people, ids);
     stored.retain(|erasure| {
         let is_recent = erasure.erased_at.into_inner() == transaction::start();
-        (erasure.row_stays || is_recent) && !erasure.is_deferred()
+        (erasure.row_stays || is_recent) && erasure.state != ErasureState::Waiting
     });
     stored.into_iter().map(|erasure| erasure.id).collect()
 }

@@ -3,13 +3,16 @@
 //!
 //! The UPDATE that marks a person counts as their deletion, but the erasure always waits. One
 //! UPDATE without WHERE would otherwise erase everybody. The wait also lets the application's jobs
-//! blank the person's other rows first. `delayed` runs the erasure if the mark is still there.
+//! blank the person's other rows first. `deadlines` runs the erasure if the mark is still there.
 
 use crate::attachment::names::parse_expression;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, options, store};
+use crate::engines::audit::log_copies::queue;
+use crate::engines::audit::log_copies::queue::people::PersonRow;
+use crate::engines::audit::log_copies::queue::state::ErasureState;
 use crate::engines::audit::log_copies::waiting::{self, WaitCause};
-use crate::engines::person::erasure::pending::{self, PendingKind};
+use crate::engines::person::erasure::queued;
 use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::search;
 use crate::engines::person::spec::{DELETED_IF, People};
@@ -82,15 +85,15 @@ pub fn ids_without_erasure(table: &Table) -> HashSet<String> {
         return HashSet::new();
     };
     let id = format!("concat(t.{})", quote_ident(&key));
-    let is_unknown = pending::is_unknown_sql(table, &id).unwrap_or("true".to_owned());
+    let is_unknown = queue::people::is_unknown_sql(table, &id).unwrap_or("true".to_owned());
     let sql = format!(
         "SELECT {id} FROM {} t WHERE ({condition}) AND {is_unknown}",
         table.name
     );
     let ids = as_owner(table.owner, || query::values::<String>(&sql, &[]));
 
-    // The query has returned all marked people if their owner cannot read the pending erasures.
-    let stored = HashSet::from_iter(pending::stored_ids(table.oid, ids.clone()));
+    // The query has returned all marked people if their owner cannot read the queued erasures.
+    let stored = HashSet::from_iter(queue::people::stored_ids(table.oid, ids.clone()));
     &HashSet::from_iter(ids) - &stored
 }
 
@@ -107,7 +110,7 @@ pub fn start_waiting(people: Oid, ids: Vec<String>, delay: i64) {
 
     // A call of `erase_person` in this transaction has erased the person already.
     let mut marked = marked_ids(people, ids.clone());
-    for id in pending::erased_in_this_transaction(people, ids) {
+    for id in queue::people::erased_in_this_transaction(people, ids) {
         marked.remove(&id);
     }
     let ids: Vec<_> = marked.into_iter().collect();
@@ -115,7 +118,13 @@ pub fn start_waiting(people: Oid, ids: Vec<String>, delay: i64) {
     // If `deleted_at` was set and then cleared while triggers were disabled, the erasure for that
     // earlier mark is still waiting. Cancel it, so that the person gets the full wait from now.
     waiting::cancel_last(&[people], ids.clone(), WaitCause::Mark);
-    pending::write_without_keys(people, ids.clone(), PendingKind::WaitingMarked);
+    queued::write(
+        people,
+        ids.clone(),
+        Default::default(),
+        ErasureState::Waiting,
+        PersonRow::Stays,
+    );
     waiting::add_marks(people, ids, delay);
 }
 
@@ -123,7 +132,7 @@ pub fn start_waiting(people: Oid, ids: Vec<String>, delay: i64) {
 /// those who were erased already.
 pub fn cancel(people: Oid, ids: Vec<String>) {
     waiting::cancel_last(&[people], ids.clone(), WaitCause::Mark);
-    pending::forget_remaining(people, ids);
+    queue::people::forget_remaining(people, ids);
 }
 
 /// Cancels the erasures of people whom an undo has inserted again, unless their rows are still

@@ -2,11 +2,11 @@
 //! not use these entries, or it would write a deleted person's values back into the tables.
 
 use super::request::with_search_settings;
-use super::{delayed, deletion};
+use super::{deadlines, deletion};
 use crate::engines::audit::log_copies::EntryOrigin;
 use crate::engines::audit::log_copies::waiting::WaitingPerson;
 use crate::engines::person::erasure::fingerprints::TransactionStamp;
-use crate::engines::person::erasure::pending;
+use crate::engines::person::erasure::queued;
 use crate::engines::person::map::defaults;
 use crate::engines::person::map::link::Link;
 use crate::pg::catalog::lookup;
@@ -50,7 +50,7 @@ pub fn may_reach(people: &[WaitingPerson], tables: &[Oid]) -> bool {
 /// Checks whether the transaction of an entry may be the one that marked or deleted the person.
 pub fn may_have_removed(origin: &EntryOrigin, person: &WaitingPerson) -> bool {
     let own = TransactionStamp::of(origin);
-    let stored = pending::of_person(person.people, &person.id);
+    let stored = queued::of_person(person.people, &person.id);
     let mut removals = stored.iter().flat_map(|erasure| &erasure.transactions);
     removals.any(|removal| removal.may_be_same(own))
 }
@@ -70,11 +70,11 @@ fn entries_of_table(people: &[WaitingPerson], log: Oid, wanted: Wanted) -> Vec<S
     let links = deletion::cached_links(Some(table));
 
     let ids = people.iter().map(|person| person.id.clone()).collect();
-    let pending = pending::of_people(table, ids);
+    let pending = queued::of_people(table, ids);
 
     let mut entries = Vec::new();
-    for (until, erasures) in delayed::as_if_due(&key, &pending) {
-        let (mut job, person, known) = delayed::job_until(&links, &key, &erasures, until);
+    for (until, erasures) in deadlines::as_if_due(&key, &pending) {
+        let (mut job, person, known) = deadlines::job_until(&links, &key, &erasures, until);
         let erased = job.preview(&person, known, log);
         entries.extend(match wanted {
             Wanted::Erased => erased,

@@ -1,11 +1,15 @@
 //! Starts the erasures of audit log entries that no DELETE triggers: that of `erase_person`, and
 //! its repetition at the commit.
 //!
-//! Each erased person has a *pending erasure*, a row in `community_state.erasure`, for 30 days.
+//! Each erased person has a *queued erasure*, a row in `community_state.erasure`, for 30 days.
 //! During that time, `maintain()` erases the entries of their rows that are deleted later.
 
+use super::late_writes;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::engines::audit::log_copies::queue;
+use crate::engines::audit::log_copies::queue::people::PersonRow;
+use crate::engines::audit::log_copies::queue::state::ErasureState;
 use crate::engines::audit::log_copies::repetition::{
     self, ErasedRows, ErasureCalls, ErasureTarget,
 };
@@ -13,7 +17,7 @@ use crate::engines::audit::log_copies::waiting;
 use crate::engines::person::erasure::discovery::Reason;
 use crate::engines::person::erasure::found::FoundKeys;
 use crate::engines::person::erasure::job::{self, Job};
-use crate::engines::person::erasure::pending::{self, PendingErasure, PendingKind};
+use crate::engines::person::erasure::queued::{self, QueuedErasure};
 use crate::engines::person::export;
 use crate::engines::person::map::search::{self, Person};
 use crate::engines::person::map::{self, defaults};
@@ -41,14 +45,14 @@ pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
 
     let id = person.ids.concat();
     waiting::remove(people, &id);
-    pending::lock(people, &id);
-    let stored = pending::of_person(people, &id);
-    // If the person's row no longer exists, store them as `Deleted`. Their pending erasure is then
-    // cancelled if the id is inserted again, which is not so for `RowStays`.
-    let kind = if search::existing_ids(&key, person.ids.clone()).is_empty() {
-        PendingKind::Deleted
+    queue::people::lock(people, &id);
+    let stored = queued::of_person(people, &id);
+    // If the person's row no longer exists, store them as `Deleted`. Their queued erasure is then
+    // cancelled if the id is inserted again, which is not so for `Stays`.
+    let row = if search::existing_ids(&key, person.ids.clone()).is_empty() {
+        PersonRow::Deleted
     } else {
-        PendingKind::RowStays
+        PersonRow::Stays
     };
     let is_first_call = stored.is_none();
     job.earlier_removals = stored
@@ -58,7 +62,18 @@ pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
     let stored = stored.map(|erasure| erasure.parents).unwrap_or_default();
 
     let found = job.run(&person, job.in_tables(&person).with(&stored));
-    pending::write(people, &id, found.without(&stored), kind);
+    queued::write(
+        people,
+        vec![id.clone()],
+        found.without(&stored),
+        ErasureState::Repeating,
+        row,
+    );
+    queued::set_row_hash(people, vec![id.clone()], None);
+    job.store_if_unfinished(vec![id.clone()]);
+    if row == PersonRow::Stays {
+        late_writes::start_watching(people);
+    }
 
     CALLS.add(ErasureTarget::of(people), id.clone());
     deferred::at_commit(Stage::RepeatedPeople, || {
@@ -73,7 +88,7 @@ pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
     }
 
     if is_first_call
-        && kind == PendingKind::RowStays
+        && row == PersonRow::Stays
         && job.counts.values().all(|(erased, _)| *erased == 0)
     {
         errors::nothing_erased(&Table::existing(people).name.to_string(), &id)
@@ -98,7 +113,7 @@ fn repeat_at_commit(rows: &ErasedRows) {
     let Some(key) = defaults::key_of(people) else {
         return;
     };
-    let stored = pending::of_people(people, rows.keys());
+    let stored = queued::of_people(people, rows.keys());
 
     let mut inserted = HashSet::new();
     rows.each_with_later_entries(|id, later| {
@@ -112,11 +127,11 @@ fn repeat_at_commit(rows: &ErasedRows) {
     });
 
     let links = map::select_links(people, job::links);
-    let search = |erasures: &[&PendingErasure], reason| {
+    let search = |erasures: &[&QueuedErasure], reason| {
         let mut job = Job::new(&links, key.clone(), reason);
         job.erasures = erasures;
         require_no_hold(&job);
-        // Omit `PendingErasure::shared`, as `erase_person` does. Those parent keys were found in
+        // Omit `QueuedErasure::shared`, as `erase_person` does. Those parent keys were found in
         // one search for several people, so they may belong to another person.
         let parents = erasures.iter().map(|erasure| &erasure.parents);
         run_again(
@@ -128,10 +143,10 @@ fn repeat_at_commit(rows: &ErasedRows) {
         search(&others, Reason::Request);
     }
     // If a new person has taken the id, the live rows are theirs. Erase only deleted rows, and
-    // cancel the pending erasure.
+    // cancel the queued erasure.
     if let Some(first) = reused.first() {
         search(&reused, Reason::Repetition(first.since));
-        pending::forget(people, ids(&reused));
+        queue::people::forget(people, ids(&reused));
     }
 }
 
@@ -148,6 +163,6 @@ pub(super) fn run_again(job: &mut Job, known: FoundKeys) {
     job.store_keys(person.ids, found.without(&known));
 }
 
-pub(super) fn ids(erasures: &[&PendingErasure]) -> Vec<String> {
+pub(super) fn ids(erasures: &[&QueuedErasure]) -> Vec<String> {
     erasures.iter().map(|erasure| erasure.id.clone()).collect()
 }

@@ -7,11 +7,12 @@
 
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::engines::audit::log_copies::queue::state::ErasureState;
 use crate::engines::audit::log_copies::{AuditedTable, Source};
 use crate::engines::person::erasure::attribution::{Attribution, RowOwner};
 use crate::engines::person::erasure::discovery::{Discovery, Reason};
 use crate::engines::person::erasure::found::{FoundKeys, KeyOrigin};
-use crate::engines::person::erasure::pending::PendingErasure;
+use crate::engines::person::erasure::queued::QueuedErasure;
 use crate::engines::person::erasure::row_history::{RowHistory, RowStatus};
 use crate::engines::person::map::column_names::refers_to;
 use crate::engines::person::map::defaults;
@@ -66,7 +67,7 @@ pub struct LogSearch<'a> {
     pub id: String,
     pub links: &'a [Link],
     pub stored: FoundKeys,
-    pub erasure: Option<PendingErasure>,
+    pub erasure: Option<QueuedErasure>,
     pub logs: &'a [SearchedLog],
 }
 
@@ -160,7 +161,7 @@ impl LogSearch<'_> {
         // While a legal hold or `erase_after` defers the erasure, all values are retained on
         // purpose, so do not warn about them.
         if let Some(erasure) = &self.erasure
-            && erasure.is_deferred()
+            && erasure.state == ErasureState::Waiting
         {
             return;
         }

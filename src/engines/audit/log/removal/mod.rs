@@ -2,10 +2,9 @@
 //! still verifies.
 //!
 //! [`subjects`] finds the entries of a person or an audited row, and [`erase`] removes their
-//! values. [`everywhere`] does that for one person in several logs. [`postponed`] stores the
-//! erasures that are deferred until a legal hold is lifted, and [`waiting`] those that the option
-//! `erase_after` delays. [`statistics`] replaces the planner's samples, which can contain erased
-//! values.
+//! values. [`everywhere`] does that for one person in several logs. [`queue`] stores the
+//! erasures that are not finished. [`statistics`] replaces the planner's samples, which can contain
+//! erased values.
 //!
 //! [`prune`] deletes entries after their retention period, and [`pack`] compresses their hash
 //! records.
@@ -13,8 +12,7 @@
 pub mod erase;
 pub mod everywhere;
 pub mod pack;
-pub mod postponed;
 pub mod prune;
+pub mod queue;
 pub mod statistics;
 pub mod subjects;
-pub mod waiting;

@@ -1,18 +1,20 @@
 //! Resumes the erasures that wait for a deadline, because of the log option
 //! `erase_after`, or because the person was *marked* as deleted under the option `deleted_if`.
 //!
-//! An undo that restores a person cancels their erasure. So if a deleted id exists at the deadline,
-//! it has returned in another way, such as a new user who took the name `ada`. The entries up to
+//! An undo that restores a person cancels their erasure, and so does loading the same row again. If
+//! a deleted id exists at the deadline with other values, a new user has taken it. The entries up to
 //! the deletion are then erased, and the later ones are retained.
 
-use super::marks;
+use super::{marks, reloads};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{LoggedTable, NOW};
+use crate::engines::audit::log_copies::queue;
+use crate::engines::audit::log_copies::queue::state::ErasureState;
 use crate::engines::audit::log_copies::waiting::{self, Wait, WaitCause};
 use crate::engines::person::erasure::discovery::Reason;
 use crate::engines::person::erasure::found::FoundKeys;
 use crate::engines::person::erasure::job::{self, Job};
-use crate::engines::person::erasure::pending::{self, PendingErasure};
+use crate::engines::person::erasure::queued::{self, QueuedErasure};
 use crate::engines::person::map::defaults;
 use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::link::Link;
@@ -40,16 +42,18 @@ pub fn end_due_delays(people: Oid, ids: &[String]) {
         return;
     }
 
-    let pending = pending::of_people(people, ids.to_vec());
+    let pending = queued::of_people(people, ids.to_vec());
     let due = waiting::take_due(people, ids.to_vec());
     let extents = extents(&key, &due, &waiting_ids(people, ids));
+
+    queued::set_row_hash(people, extents.keys().cloned().collect(), None);
 
     // The caller's search cancels the erasure of an id that exists, unless `row_stays` is set.
     let staying = extents
         .iter()
         .filter(|(_, extent)| **extent == Extent::MarkedPerson);
     let staying = staying.map(|(id, _)| id.clone()).collect();
-    pending::set_row_stays(people, extents.keys().cloned().collect(), staying);
+    queue::people::set_row_stays(people, extents.keys().cloned().collect(), staying);
 
     for (until, erasures) in by_time(people, &pending, &extents) {
         if until != NOW {
@@ -67,7 +71,7 @@ pub fn waiting_ids(people: Oid, among: &[String]) -> HashSet<String> {
 /// What the end of a wait erases.
 #[derive(Clone, Copy, PartialEq)]
 enum Extent {
-    /// The person's mark was removed.
+    /// The person's mark was removed, or they were loaded again unchanged.
     Nothing,
     /// The id has returned since its deletion at this time.
     Until(i64),
@@ -82,12 +86,19 @@ fn extents(key: &ColumnRef, waits: &[Wait], later: &HashSet<String>) -> HashMap<
     let present = search::existing_ids(key, ids.clone());
     let marked = marks::marked_ids(key.table, ids);
 
+    let has_returned = |wait: &&Wait| {
+        wait.cause == WaitCause::Deletion
+            && (present.contains(&wait.id) || later.contains(&wait.id))
+    };
+    let reloaded = reloads::unchanged(key, &waits.iter().filter(has_returned).collect::<Vec<_>>());
+
     let mut extents = HashMap::new();
     for Wait { id, cause, at } in waits {
         let extent = extents.entry(id.clone()).or_insert(Extent::Nothing);
         let is_last = !later.contains(id);
         match cause {
             _ if is_last && !present.contains(id) => *extent = Extent::DeletedPerson,
+            WaitCause::Deletion if reloaded.contains(&(id.clone(), *at)) => (),
             WaitCause::Deletion => *extent = Extent::Until(*at),
             WaitCause::Mark if is_last && marked.contains(id) => *extent = Extent::MarkedPerson,
             WaitCause::Mark => (),
@@ -100,9 +111,9 @@ fn extents(key: &ColumnRef, waits: &[Wait], later: &HashSet<String>) -> HashMap<
 /// people of a transaction, as after a table was emptied and loaded again.
 fn by_time<'a>(
     people: Oid,
-    pending: &'a [PendingErasure],
+    pending: &'a [QueuedErasure],
     extents: &HashMap<String, Extent>,
-) -> BTreeMap<i64, Vec<&'a PendingErasure>> {
+) -> BTreeMap<i64, Vec<&'a QueuedErasure>> {
     let mut groups = BTreeMap::<_, Vec<_>>::new();
     for erasure in pending.iter().filter(|erasure| erasure.people == people) {
         let until = match extents.get(&erasure.id) {
@@ -115,18 +126,20 @@ fn by_time<'a>(
     groups
 }
 
-/// Groups the waiting erasures among `pending` as their deadline would, if it passed now. Includes
+/// Groups the waiting erasures among `queued` as their deadline would, if it passed now. Includes
 /// the deleted people who have no deadline, because only a legal hold has deferred their erasure.
 pub(super) fn as_if_due<'a>(
     key: &ColumnRef,
-    pending: &'a [PendingErasure],
-) -> BTreeMap<i64, Vec<&'a PendingErasure>> {
+    pending: &'a [QueuedErasure],
+) -> BTreeMap<i64, Vec<&'a QueuedErasure>> {
     let ids = pending.iter().map(|erasure| erasure.id.clone()).collect();
     let waits = waiting::of_table(key.table, Some(ids));
     let mut extents = extents(key, &waits, &HashSet::new());
 
     let deferred = pending.iter().filter(|erasure| {
-        erasure.people == key.table && erasure.is_deferred() && !extents.contains_key(&erasure.id)
+        erasure.people == key.table
+            && erasure.state == ErasureState::Waiting
+            && !extents.contains_key(&erasure.id)
     });
     let deferred: Vec<_> = deferred.map(|erasure| erasure.id.clone()).collect();
     if !deferred.is_empty() {
@@ -141,7 +154,7 @@ pub(super) fn as_if_due<'a>(
 pub(super) fn job_until<'a>(
     links: &'a [Link],
     key: &ColumnRef,
-    erasures: &'a [&'a PendingErasure],
+    erasures: &'a [&'a QueuedErasure],
     until: i64,
 ) -> (Job<'a>, Person, FoundKeys) {
     let mut job = Job::new(links, key.clone(), Reason::Deletion);
@@ -165,7 +178,9 @@ pub(super) fn job_until<'a>(
 /// afterwards. A person's erasure goes on waiting for the other logs that it covers.
 pub fn carry_out_in(log: Oid) {
     let waiting: Vec<_> = waiting::all().into_iter().map(|one| one.people).collect();
-    let deferred = pending::list().into_iter().filter(|one| one.is_deferred);
+    let deferred = queue::people::list()
+        .into_iter()
+        .filter(|one| one.state == ErasureState::Waiting);
     let mut tables: Vec<_> = deferred.map(|erasure| erasure.people).collect();
     tables.extend(&waiting);
     tables.sort_by_key(|table| table.to_u32());
@@ -189,12 +204,12 @@ pub fn carry_out_in(log: Oid) {
             continue;
         }
 
-        for (until, erasures) in as_if_due(&key, &pending::all()) {
+        for (until, erasures) in as_if_due(&key, &queued::all()) {
             let (mut job, person, known) = job_until(&links, &key, &erasures, until);
             job.only_log = Some(log);
             let found = job.run(&person, known.clone());
             if logs.len() == 1 {
-                pending::forget(people, person.ids);
+                queue::people::forget(people, person.ids);
             } else if until == NOW {
                 // The erased entries may have been all that led to rows in the other logs.
                 job.store_keys(person.ids, found.without(&known));
@@ -205,8 +220,8 @@ pub fn carry_out_in(log: Oid) {
 
 /// Tells the caller of `undeclare_people` that the table's waiting erasures will not run.
 pub fn warn_of_discarded(people: Oid) {
-    let mut waiting = pending::list();
-    waiting.retain(|erasure| erasure.people == people && erasure.is_deferred);
+    let mut waiting = queue::people::list();
+    waiting.retain(|erasure| erasure.people == people && erasure.state == ErasureState::Waiting);
     if !waiting.is_empty() && defaults::key_of(people).is_some() {
         let table = Table::existing(people).name.to_string();
         errors::waiting_discarded(&table, waiting.len()).report(PgLogLevel::WARNING);

@@ -3,10 +3,10 @@
 //! them after the hold is lifted. The subject of an erasure is a person, or a row of an audited
 //! table.
 
-use super::erase::erase_subjects;
-use super::subjects::ErasureSubjects;
 use crate::engines::audit::log::access;
 use crate::engines::audit::log::options::ON_HOLD;
+use crate::engines::audit::log::removal::erase::erase_subjects;
+use crate::engines::audit::log::removal::subjects::ErasureSubjects;
 use crate::engines::audit::log::{Log, note, personal};
 use crate::pg::claims;
 use crate::pg::query::{self, Uncached};
@@ -30,7 +30,7 @@ SELECT subject, entries FROM community_state.postponed_erasure WHERE log::oid = 
 const DONE: &str =
     "DELETE FROM community_state.postponed_erasure WHERE log::oid = $1 AND subject = ANY ($2)";
 
-pub fn defers_erasures(log: &Log) -> bool {
+pub fn postpones_erasures(log: &Log) -> bool {
     ON_HOLD.value(log.table).as_deref() == Some("wait") && note::is_on_hold(log)
 }
 
@@ -69,7 +69,7 @@ pub fn entries<'k>(log: Oid, keys: impl Iterator<Item = &'k str>) -> BTreeSet<St
 pub fn due() -> Vec<Oid> {
     let mut logs =
         state::as_owner_of(TABLE, || query::values::<Oid>(LOGS, &[])).unwrap_or_default();
-    logs.retain(|log| !Log::look_up(*log).is_ok_and(|log| defers_erasures(&log)));
+    logs.retain(|log| !Log::look_up(*log).is_ok_and(|log| postpones_erasures(&log)));
     logs
 }
 

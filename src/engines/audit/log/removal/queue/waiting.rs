@@ -1,5 +1,5 @@
-//! Stores the *waiting erasures*, which the log option `erase_after` delays so that the deletion of
-//! a person can be undone. The engine `person` adds and runs them, and an undo cancels them.
+//! Stores the deadlines of the *waiting erasures*, until which the deletion of a person can be
+//! undone. The engine `person` adds and runs them, and an undo cancels them.
 //!
 //! Each deletion is a row of `community_state.waiting_erasure`. It references the person's row of
 //! `community_state.erasure`, which has the keys of their other rows. An id has several deletions
@@ -8,6 +8,7 @@
 //! An UPDATE that makes the option `deleted_if` true *marks* a person, and gets such a row too. If
 //! that person is then deleted, the deletion gets a second row with the same deadline.
 
+use super::state::fill;
 use crate::pg::catalog::{self, columns};
 use crate::pg::query::{self, Record, Uncached};
 use crate::state;
@@ -49,7 +50,7 @@ WITH due AS (
         WHERE people = $1::regclass AND id = ANY ($2) AND due_at <= now() FOR UPDATE SKIP LOCKED)
     RETURNING *
 ), resumed AS (
-    UPDATE community_state.erasure SET searched_at = '-infinity'
+    UPDATE community_state.erasure SET searched_at = <waiting>
     WHERE people = $1::regclass AND id = ANY (ARRAY(SELECT id FROM due)))
 SELECT id, deleted_at, <is_mark> FROM due ORDER BY deleted_at";
 
@@ -68,12 +69,12 @@ DELETE FROM community_state.erasure e USING cancelled c
 WHERE (e.people, e.id) = (c.people, c.id) AND NOT EXISTS (
     SELECT FROM community_state.waiting_erasure w WHERE (w.people, w.id) = (c.people, c.id) AND w.deleted_at < c.deleted_at)";
 
-const IS_ANY_DEFERRED: &str =
-    "SELECT true FROM community_state.erasure WHERE searched_at = '-infinity' LIMIT 1";
+const IS_ANY_WAITING: &str =
+    "SELECT true FROM community_state.erasure WHERE searched_at = <waiting> LIMIT 1";
 
-const IS_ANY_DEFERRED_WITHOUT_DELAY: &str = "
+const IS_ANY_WITHOUT_DEADLINE: &str = "
 SELECT true FROM community_state.erasure e
-WHERE searched_at = '-infinity' AND NOT EXISTS (
+WHERE searched_at = <waiting> AND NOT EXISTS (
     SELECT FROM community_state.waiting_erasure w WHERE (w.people, w.id) = (e.people, e.id))
 LIMIT 1";
 
@@ -120,8 +121,8 @@ pub fn stores_marks() -> bool {
     table.is_some_and(|table| columns::named(table, "is_mark").is_some())
 }
 
-fn with_mark_column(sql: &str) -> String {
-    sql.replace(
+fn filled(sql: &str) -> String {
+    fill(sql).replace(
         "<is_mark>",
         if stores_marks() { "is_mark" } else { "false" },
     )
@@ -146,7 +147,7 @@ pub fn add_with_last_deadline(people: Oid, ids: Vec<String>) {
 /// Returns the waits of the people `ids`, or for `None` of all people of the table, oldest first.
 pub fn of_table(people: Oid, ids: Option<Vec<String>>) -> Vec<Wait> {
     let arguments = [people.into(), ids.into()];
-    let read = || query::rows(&with_mark_column(OF_TABLE), &arguments, Wait::read);
+    let read = || query::rows(&filled(OF_TABLE), &arguments, Wait::read);
     state::as_owner_of(TABLE, read).unwrap_or_default()
 }
 
@@ -173,7 +174,7 @@ pub fn all() -> Vec<WaitingPerson> {
 /// Removes the waits of the people `ids` whose deadline has passed, and returns them, oldest first.
 pub fn take_due(people: Oid, ids: Vec<String>) -> Vec<Wait> {
     let arguments = [people.into(), ids.into()];
-    let take = || query::rows(&with_mark_column(TAKE_DUE), &arguments, Wait::read);
+    let take = || query::rows(&filled(TAKE_DUE), &arguments, Wait::read);
     state::as_owner_of(TABLE, take).unwrap_or_default()
 }
 
@@ -195,9 +196,7 @@ pub fn cancel_last(tables: &[Oid], ids: Vec<String>, cause: WaitCause) {
     if !ids.is_empty() {
         let is_mark = cause == WaitCause::Mark;
         let arguments = [tables.to_vec().into(), ids.into(), is_mark.into()];
-        state::as_owner_of(TABLE, || {
-            query::execute(&with_mark_column(CANCEL), &arguments)
-        });
+        state::as_owner_of(TABLE, || query::execute(&filled(CANCEL), &arguments));
     }
 }
 
@@ -207,9 +206,9 @@ pub fn cancel_last(tables: &[Oid], ids: Vec<String>, cause: WaitCause) {
 pub fn is_any_overdue() -> bool {
     let read = || {
         if state::has_table(TABLE) {
-            query::is_true(Uncached(IS_ANY_DEFERRED_WITHOUT_DELAY), &[])
+            query::is_true(&fill(IS_ANY_WITHOUT_DEADLINE), &[])
         } else {
-            query::is_true(IS_ANY_DEFERRED, &[])
+            query::is_true(&fill(IS_ANY_WAITING), &[])
         }
     };
     state::as_owner_of("erasure", read) == Some(true)
