@@ -186,7 +186,7 @@ BEGIN
     IF (message.direction = 'in'
         AND message.from_e164 IN (ingest_sms.from_e164, community_core.clean_value('phone', ingest_sms.from_e164))
         AND message.to_e164 IN (ingest_sms.to_e164, community_core.clean_value('phone', ingest_sms.to_e164))) IS NOT TRUE
-       AND 'deleted:' || message.user_id IS DISTINCT FROM message.from_e164 THEN
+       AND message.from_e164 NOT LIKE 'deleted:%' THEN
         RAISE EXCEPTION 'message % exists with another sender or recipient', ingest_sms.message_sid
             USING ERRCODE = 'unique_violation', HINT = 'Pass the MessageSid, From and To of one webhook.';
     END IF;
@@ -238,7 +238,7 @@ BEGIN
     -- A retry encrypts the body anew, so the bodies are not compared.
     IF (job.to_e164 IN (enqueue_sms.to_e164, community_core.clean_value('phone', enqueue_sms.to_e164))
         AND job.purpose = enqueue_sms.purpose) IS NOT TRUE
-       AND 'deleted:' || job.user_id IS DISTINCT FROM job.to_e164 THEN
+       AND job.to_e164 NOT LIKE 'deleted:%' THEN
         RAISE EXCEPTION 'job % exists with another recipient or purpose', enqueue_sms.idempotency_key
             USING ERRCODE = 'unique_violation', HINT = 'Give each message its own idempotency_key.';
     END IF;

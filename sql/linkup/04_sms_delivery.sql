@@ -8,6 +8,16 @@ $$;
 COMMENT ON FUNCTION @private@.is_sms_address(text) IS
     'Internal. Checks whether a text is a number, a short code or the address of a channel. A name with letters can only send. Immutable.';
 
+CREATE OR REPLACE FUNCTION @private@.user_of_address(address text) RETURNS uuid
+LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    -- An erased user has the same text, deleted:<id>, in users and in the messages.
+    RETURN @private@.user_of_phone(CASE WHEN address LIKE 'deleted:%' THEN address ELSE @schema@.phone_of(left(address, 200)) END);
+END;
+$$;
+COMMENT ON FUNCTION @private@.user_of_address(text) IS
+    'Internal. Returns the user of a message''s sender or recipient, even an erased one, or NULL. Stable.';
+
 CREATE OR REPLACE FUNCTION @private@.address_obstacle(job sms_outbound_jobs) RETURNS text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
@@ -88,12 +98,10 @@ CREATE OR REPLACE TRIGGER users_leave_former_number AFTER UPDATE OF phone_e164 O
 -- message.
 CREATE OR REPLACE FUNCTION @private@.record_sent_message() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    phone CONSTANT text := @schema@.phone_of(NEW.to_e164);
 BEGIN
     INSERT INTO @schema@.sms_messages AS m
         (user_id, direction, from_e164, to_e164, twilio_message_sid, correlation_id, status, last_status_at)
-    SELECT coalesce(NEW.user_id, @private@.user_of_phone(phone)), 'out', 'unknown',
+    SELECT coalesce(NEW.user_id, @private@.user_of_address(NEW.to_e164)), 'out', 'unknown',
            -- A job of an earlier release can have a number that the rules refuse today.
            coalesce(community_core.clean_value('phone', NEW.to_e164), 'unknown'), NEW.twilio_message_sid, NEW.correlation_id, 'accepted', now()
     ON CONFLICT (twilio_message_sid) DO UPDATE
@@ -122,6 +130,9 @@ BEGIN
     IF FOUND THEN
         NEW.user_id := coalesce(NEW.user_id, sent.user_id);
         NEW.correlation_id := coalesce(NEW.correlation_id, sent.correlation_id);
+        IF sent.to_e164 LIKE 'deleted:%' THEN
+            NEW.to_e164 := sent.to_e164;
+        END IF;
         IF NEW.status IS NULL OR @private@.sms_stage(NEW.status) < @private@.sms_stage(sent.status) THEN
             NEW.status := sent.status;
             NEW.last_status_at := sent.last_status_at;

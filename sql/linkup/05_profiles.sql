@@ -108,8 +108,12 @@ DECLARE
     fault   text;
 BEGIN
     -- An erasure must not fail because a redacted document has another shape.
-    IF TG_OP = 'UPDATE' AND pg_catalog.pg_trigger_depth() > 1 AND TG_TABLE_NAME = 'linkups' THEN
-        IF @schema@.acts_as_owner(TG_RELID) THEN
+    IF TG_OP = 'UPDATE' AND TG_TABLE_NAME = 'linkups' THEN
+        IF EXISTS (SELECT FROM @schema@.users u WHERE u.id = OLD.initiator_user_id AND u.state = 'deleted') THEN
+            -- A client that read the LinkUp before the erasure would restore the initiator's name.
+            IF NOT @schema@.acts_as_owner(TG_RELID) THEN
+                NEW.brief := OLD.brief;
+            END IF;
             RETURN NEW;
         END IF;
     END IF;

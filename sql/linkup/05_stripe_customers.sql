@@ -84,6 +84,7 @@ COMMENT ON FUNCTION link_stripe_customer(uuid, text) IS
 $$Links a Stripe customer to a user, and applies the customer's waiting events.
 
 A user's first customer goes into `stripe_customers`, and further ones into `additional_stripe_customers`. A second call changes nothing.
+If the customer belonged to another user before, its subscriptions move from that user to this one.
 Arguments:
 - user_id: The user, by the id in `users`.
 - stripe_customer_id: Stripe's id of the customer.

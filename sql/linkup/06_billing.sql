@@ -49,30 +49,52 @@ CREATE TABLE entitlements (
 COMMENT ON TABLE entitlements IS
     'Rights of users to take part in LinkUps and to initiate them, with their end.';
 COMMENT ON COLUMN entitlements.source IS
-    'If the value is stripe, the entitlement is updated with the subscription. Subscriptions do not change an entitlement with another value, such as gift.';
+    'If the value is stripe, the entitlement is updated with the subscription. An entitlement with another value, such as gift, is replaced by a paid subscription only after it has expired.';
 CREATE INDEX entitlements_participate_idx ON entitlements (eligible_to_participate);
 CREATE POLICY entitlements_select_own ON entitlements
     FOR SELECT TO authenticated USING (user_id = (SELECT @schema@.current_user_id()));
 
-CREATE OR REPLACE FUNCTION follow_subscription() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    entitled CONSTANT boolean := NEW.state IN ('trialing', 'active')
-        OR (NEW.state = 'past_due' AND NEW.grace_until IS NOT NULL);
+CREATE OR REPLACE FUNCTION @private@.paid_until(subscription subscriptions) RETURNS timestamptz
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    INSERT INTO @schema@.entitlements AS e
-        (user_id, eligible_to_participate, eligible_to_initiate, source, expires_at)
-    VALUES (NEW.user_id, entitled, entitled, 'stripe',
-            CASE WHEN NEW.state = 'past_due' THEN NEW.grace_until
-                 WHEN entitled THEN least(NEW.current_period_end, NEW.cancel_at) + pg_catalog.make_interval(
-                     days => community_core.linkup_setting('grace_days')) END)
+    RETURN CASE WHEN subscription.state = 'past_due' THEN subscription.grace_until
+                WHEN subscription.state IN ('trialing', 'active') THEN coalesce(
+                    least(subscription.current_period_end, subscription.cancel_at)
+                        + make_interval(days => community_core.linkup_setting('grace_days')), 'infinity') END;
+END;
+$$;
+COMMENT ON FUNCTION @private@.paid_until(subscriptions) IS
+    'Internal. Returns the time until which a subscription entitles, or NULL if its state gives no entitlement. Stable.';
+
+CREATE OR REPLACE FUNCTION @private@.entitle(subscription subscriptions) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    subscriber @schema@.users;
+    ends_at    timestamptz;
+BEGIN
+    -- Waits for a concurrent deletion of the user: see lock_for_deletion.
+    SELECT u.* INTO subscriber FROM @schema@.users u WHERE u.id = subscription.user_id FOR KEY SHARE;
+    IF subscriber.state <> 'deleted' THEN
+        ends_at := @private@.paid_until(subscription);
+    END IF;
+    INSERT INTO @schema@.entitlements AS e (user_id, eligible_to_participate, eligible_to_initiate, source, expires_at)
+    VALUES (subscription.user_id, ends_at IS NOT NULL, ends_at IS NOT NULL, 'stripe', nullif(ends_at, 'infinity'))
     ON CONFLICT (user_id) DO UPDATE
     SET eligible_to_participate = excluded.eligible_to_participate,
         eligible_to_initiate = excluded.eligible_to_initiate,
-        expires_at = excluded.expires_at,
-        effective_at = CASE WHEN e.eligible_to_participate = excluded.eligible_to_participate
+        source = excluded.source, expires_at = excluded.expires_at,
+        effective_at = CASE WHEN e.source = 'stripe' AND e.eligible_to_participate = excluded.eligible_to_participate
                             THEN e.effective_at ELSE now() END
-    WHERE e.source = 'stripe';
+    WHERE e.source = 'stripe' OR (e.expires_at <= now() AND ends_at > now() AND subscriber.deleted_at IS NULL);
+END;
+$$;
+COMMENT ON FUNCTION @private@.entitle(subscriptions) IS
+    'Internal. Derives a user''s entitlement from the subscription. One of another source is replaced only after it has expired. Volatile.';
+
+CREATE OR REPLACE FUNCTION follow_subscription() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM @private@.entitle(NEW);
     RETURN NULL;
 END;
 $$;
@@ -100,60 +122,6 @@ CREATE INDEX stripe_events_unprocessed_idx ON stripe_events (received_at)
     WHERE processed_at IS NULL;
 CREATE INDEX stripe_events_failed_idx ON stripe_events (received_at)
     WHERE processing_error IS NOT NULL;
-
-CREATE OR REPLACE FUNCTION subscription_terms(object jsonb) RETURNS jsonb
-LANGUAGE sql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
-    SELECT jsonb_strip_nulls(jsonb_build_object(
-        'status', object -> 'status', 'cancel_at', object -> 'cancel_at',
-        'cancel_at_period_end', nullif(object -> 'cancel_at_period_end', 'false'),
-        'ends_at', coalesce(object ->> 'current_period_end', object #>> '{items,data,0,current_period_end}')));
-$$;
-COMMENT ON FUNCTION subscription_terms(jsonb) IS
-    'Returns the fields of Stripe''s subscription object that this module reads. Stable. For subscription_history.';
-
--- Stripe's timestamps have whole seconds, and events arrive in any order. Each event is a change
--- from the terms in previous_attributes to those in its object. Among the events of one second, the
--- final terms are those that occur more often as a result than as a starting point. If the changes
--- cancel out, the terms of an earlier second apply.
-CREATE OR REPLACE FUNCTION subscription_history(customer text, event_id uuid)
-RETURNS TABLE (subscription text, stripe_event_id text, state subscription_state,
-               told_at timestamptz,
-               ends_at timestamptz, cancels boolean, cancel_at timestamptz, age bigint)
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-    WITH event AS MATERIALIZED (
-        SELECT e.event_type, e.stripe_event_id, o.object ->> 'id' AS subscription, t.terms,
-               -- previous_attributes may list items without their unchanged period.
-               jsonb_strip_nulls(jsonb_build_object('ends_at', t.terms -> 'ends_at'))
-                   || @schema@.subscription_terms(o.object || (e.payload #> '{data,previous_attributes}')) AS previous_terms,
-               to_timestamp((e.payload ->> 'created')::float8) AS told_at,
-               to_timestamp((t.terms ->> 'ends_at')::float8) AS ends_at,
-               to_timestamp(CASE jsonb_typeof(t.terms -> 'cancel_at') WHEN 'number' THEN (t.terms ->> 'cancel_at')::float8 END) AS cancel_at,
-               CASE WHEN e.event_type = 'customer.subscription.deleted' OR t.terms ->> 'status' = 'incomplete_expired' THEN 'canceled'
-                    WHEN t.terms ->> 'status' IN ('trialing', 'active', 'past_due', 'canceled', 'unpaid')
-                        THEN (t.terms ->> 'status')::@schema@.subscription_state
-                    ELSE 'none' END AS state
-        FROM @schema@.stripe_events e, LATERAL (SELECT e.payload #> '{data,object}') o (object), @schema@.subscription_terms(o.object) t (terms)
-        WHERE e.payload #>> '{data,object,customer}' = subscription_history.customer AND e.event_type LIKE 'customer.subscription.%'
-          AND (e.processed_at IS NOT NULL OR e.id = subscription_history.event_id)
-    ), visit AS MATERIALIZED (
-        SELECT e.subscription, e.told_at, step.terms,
-               coalesce(sum(step.sign) FILTER (WHERE e.previous_terms IS NOT NULL OR e.event_type = 'customer.subscription.created'), 0) AS balance,
-               max(CASE WHEN sum(step.sign) >= 0 THEN e.told_at END) OVER (
-                   PARTITION BY e.subscription, step.terms ORDER BY e.told_at ROWS UNBOUNDED PRECEDING EXCLUDE CURRENT ROW) AS held_at
-        FROM event e, LATERAL (VALUES (e.terms, 1), (e.previous_terms, -1)) AS step (terms, sign)
-        GROUP BY e.subscription, e.told_at, step.terms
-    )
-    SELECT e.subscription, e.stripe_event_id, e.state, e.told_at, e.ends_at,
-           ((e.terms ->> 'cancel_at_period_end')::boolean OR e.cancel_at <= coalesce(e.ends_at, 'infinity')) IS TRUE, e.cancel_at,
-           row_number() OVER (PARTITION BY e.subscription ORDER BY e.told_at DESC,
-               -- A subscription never leaves canceled, and never returns to incomplete.
-               e.event_type = 'customer.subscription.created', e.state <> 'canceled', e.terms ->> 'status' = 'incomplete',
-               v.balance DESC, v.held_at DESC NULLS LAST, e.ends_at DESC NULLS LAST, e.state NOT IN ('trialing', 'active'),
-               e.terms::text COLLATE "C", e.stripe_event_id COLLATE "C" DESC)
-    FROM event e JOIN visit v USING (subscription, told_at, terms)
-$$;
-COMMENT ON FUNCTION subscription_history(text, uuid) IS
-    'Returns the states of a customer''s subscriptions by the processed events and the given one; age 1 is the latest. Stable. For apply_stripe_event.';
 
 CREATE OR REPLACE FUNCTION apply_stripe_event(event stripe_events) RETURNS text
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -184,33 +152,7 @@ BEGIN
     IF customer_of IS NULL THEN
         RETURN pg_catalog.format('customer %s is not known', object ->> 'customer');
     END IF;
-    -- Written, not only locked: a user's events that arrive side by side are applied one after the other, and one in an
-    -- older snapshot fails with 40001.
-    UPDATE @schema@.stripe_customers c SET user_id = c.user_id WHERE c.user_id = customer_of;
-    IF NOT FOUND THEN
-        UPDATE @schema@.additional_stripe_customers a SET created_at = a.created_at WHERE a.user_id = customer_of;
-    END IF;
-    -- A subscription that is paid counts before one that is not, and then the one that lasts longer.
-    WITH words AS MATERIALIZED (
-        SELECT h.* FROM (SELECT DISTINCT c.stripe_customer_id FROM @private@.all_stripe_customers c WHERE c.user_id = customer_of) c,
-                        @schema@.subscription_history(c.stripe_customer_id, event.id) h)
-    INSERT INTO @schema@.subscriptions AS s
-        (user_id, stripe_subscription_id, state, current_period_end, cancel_at_period_end, cancel_at, grace_until, last_stripe_event_id)
-    SELECT customer_of, w.subscription, w.state, w.ends_at, w.cancels, w.cancel_at,
-           -- Grace runs from the first failed payment.
-           CASE w.state WHEN 'past_due' THEN pg_catalog.make_interval(days => community_core.linkup_setting('grace_days'))
-               + (SELECT pg_catalog.min(f.told_at) FROM words f
-                  WHERE f.subscription = w.subscription AND f.age < coalesce(
-                      (SELECT pg_catalog.min(p.age) FROM words p
-                       WHERE p.subscription = w.subscription AND p.state <> 'past_due'), f.age + 1)) END,
-           w.stripe_event_id
-    FROM words w WHERE w.age = 1
-    ORDER BY w.state IN ('trialing', 'active') DESC, w.state = 'past_due' DESC, w.ends_at DESC NULLS LAST, w.told_at DESC, w.subscription
-    LIMIT 1
-    ON CONFLICT (user_id) DO UPDATE
-    SET stripe_subscription_id = excluded.stripe_subscription_id, state = excluded.state,
-        current_period_end = excluded.current_period_end, cancel_at_period_end = excluded.cancel_at_period_end,
-        cancel_at = excluded.cancel_at, grace_until = excluded.grace_until, last_stripe_event_id = excluded.last_stripe_event_id;
+    PERFORM @private@.choose_subscriptions(customer_of, ARRAY[object ->> 'id'], event.id);
     RETURN NULL;
 EXCEPTION WHEN data_exception THEN
     RETURN 'the payload is malformed: ' || SQLERRM;
@@ -250,7 +192,8 @@ COMMENT ON FUNCTION ingest_stripe_event(text, text, jsonb) IS
 $$Stores a Stripe event once, updates the subscription and the entitlements, and returns the event's row.
 
 Events may arrive twice and in any order. An event that cannot be processed is kept with its `processing_error`. Its next delivery or
-`retry_stripe_events()` processes it again.
+`retry_stripe_events()` processes it again. An event that names no customer, or the customer of an erased user, keeps only ids, amounts,
+status and times.
 Arguments:
 - event_id: Stripe's id of the event.
 - event_type: The type, such as `customer.subscription.created`.
@@ -270,11 +213,16 @@ CREATE OR REPLACE VIEW waiting_stripe_events WITH (security_invoker) AS
 COMMENT ON VIEW waiting_stripe_events IS 'Events of Stripe that are not applied yet.';
 
 CREATE OR REPLACE FUNCTION retry_stripe_events() RETURNS bigint
-LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT @private@.require_confirmed_rows();
-    SELECT pg_catalog.count(i.processed_at)
-    FROM (SELECT e.stripe_event_id, e.event_type, e.payload FROM @schema@.waiting_stripe_events e ORDER BY e.due_at, e.id) e,
-         LATERAL @schema@.ingest_stripe_event(e.stripe_event_id, e.event_type, e.payload) i
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    waiting CONSTANT uuid[] := ARRAY(SELECT e.id FROM @schema@.waiting_stripe_events e ORDER BY e.due_at, e.id);
+BEGIN
+    PERFORM @private@.require_confirmed_rows();
+    PERFORM @private@.run_step('apply Stripe events',
+        $step$SELECT @schema@.ingest_stripe_event(e.stripe_event_id, e.event_type, e.payload)
+              FROM @schema@.stripe_events e WHERE e.id = ANY ($1) ORDER BY e.received_at, e.id$step$, waiting, now());
+    RETURN (SELECT count(e.processed_at) FROM @schema@.stripe_events e WHERE e.id = ANY (waiting));
+END;
 $$;
 COMMENT ON FUNCTION retry_stripe_events() IS
 $$Retries the Stripe events that could not be processed, and returns the number that succeeded.
@@ -286,3 +234,16 @@ Example:
 -- As the service:
 SELECT retry_stripe_events();$$;
 GRANT EXECUTE ON FUNCTION retry_stripe_events() TO service_role;
+
+CREATE INDEX entitlements_gift_expires_idx ON entitlements (expires_at) WHERE source <> 'stripe';
+CREATE OR REPLACE FUNCTION entitle_subscribers() RETURNS bigint
+LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
+    SELECT @private@.run_step('apply subscriptions',
+        $step$SELECT @private@.entitle(s.*) FROM @schema@.subscriptions s WHERE s.id = ANY ($1)$step$,
+        ARRAY(SELECT s.id FROM @schema@.entitlements e JOIN @schema@.subscriptions s ON s.user_id = e.user_id
+              JOIN @schema@.users u ON u.id = e.user_id
+              WHERE e.source <> 'stripe' AND e.expires_at <= now() AND u.deleted_at IS NULL AND @private@.paid_until(s.*) > now()
+              FOR NO KEY UPDATE OF s SKIP LOCKED), now())
+$$;
+COMMENT ON FUNCTION entitle_subscribers() IS
+    'Internal. Replaces the expired entitlements of other sources by those of paid subscriptions, and returns their number. Volatile. For maintain().';

@@ -22,6 +22,29 @@ COMMENT ON TABLE safety_holds IS
 CREATE INDEX safety_holds_state_idx ON safety_holds (state);
 CREATE INDEX safety_holds_applied_by_admin_idx ON safety_holds (applied_by_admin);
 
+-- A user has one row, so a second hold overwrites the first. It would have no effect if it kept the
+-- cleared_at or the past expires_at of the first. JavaScript clients send the times back with a
+-- precision of milliseconds.
+CREATE OR REPLACE FUNCTION @private@.renew_hold() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF NEW.state <> OLD.state
+       OR NEW.applied_at > OLD.applied_at + interval '1 ms' AND NEW.applied_at >= least(OLD.cleared_at, OLD.expires_at)
+       OR NEW.expires_at > greatest(OLD.expires_at + interval '1 ms', now()) AND OLD.expires_at IS NOT NULL THEN
+        NEW.cleared_at := NULL;
+        IF OLD.expires_at <= now() AND NEW.expires_at BETWEEN OLD.expires_at - interval '1 ms' AND OLD.expires_at THEN
+            NEW.expires_at := NULL;
+        END IF;
+    END IF;
+    RETURN NEW;
+END;
+$$;
+COMMENT ON FUNCTION @private@.renew_hold() IS
+    'Internal. Trigger: a hold that replaces an ended one does not inherit its end.';
+CREATE OR REPLACE TRIGGER safety_holds_renew BEFORE UPDATE ON safety_holds FOR EACH ROW
+    WHEN (NEW.state <> 'none' AND (OLD.state = 'none' OR OLD.cleared_at IS NOT NULL OR OLD.expires_at <= now()))
+    EXECUTE FUNCTION @private@.renew_hold();
+
 CREATE OR REPLACE FUNCTION is_on_hold(user_id uuid, at timestamptz DEFAULT now()) RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
@@ -188,25 +211,19 @@ COMMENT ON TABLE user_strikes IS
     'Penalty points against users, which count from window_start to window_end. A user whose points reach a threshold is put on hold.';
 CREATE INDEX user_strikes_user_idx ON user_strikes (user_id);
 
-CREATE OR REPLACE FUNCTION hold_by_strikes() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+CREATE OR REPLACE FUNCTION @private@.apply_strikes(person uuid) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     total   bigint;
     earned  @schema@.safety_hold_state;
     ends_at timestamptz;
 BEGIN
-    -- Saving a strike unchanged, or reducing it, must not renew a hold that staff cleared.
-    -- JavaScript clients send the times back with a precision of milliseconds.
-    IF TG_OP = 'UPDATE' AND NEW.user_id = OLD.user_id AND NEW.points <= OLD.points
-       AND NEW.window_start >= OLD.window_start - interval '1 ms'
-       AND NEW.window_end <= OLD.window_end + interval '1 ms' THEN
-        RETURN NULL;
-    END IF;
     -- Updates the user's row, so that concurrent strikes are added up one after the other. Under REPEATABLE READ, the
     -- second does not see the first and fails with 40001.
-    UPDATE @schema@.users u SET suspended_at = u.suspended_at WHERE u.id = NEW.user_id;
+    UPDATE @schema@.users u SET suspended_at = u.suspended_at WHERE u.id = person;
+    -- now() is the start of this transaction. The server's clock, or a request that began later, dates a strike after it.
     SELECT pg_catalog.sum(s.points) INTO total FROM @schema@.user_strikes s
-    WHERE s.user_id = NEW.user_id AND s.window_start <= now() AND s.window_end > now();
+    WHERE s.user_id = person AND s.window_start <= clock_timestamp() + interval '1 minute' AND s.window_end > now();
     IF total >= community_core.linkup_setting('hard_hold_points') THEN
         earned := 'hard_hold';
         ends_at := now() + pg_catalog.make_interval(days => community_core.linkup_setting('hard_hold_days'));
@@ -214,11 +231,11 @@ BEGIN
         earned := 'soft_hold';
         ends_at := now() + pg_catalog.make_interval(days => community_core.linkup_setting('soft_hold_days'));
     ELSE
-        RETURN NULL;
+        RETURN;
     END IF;
     -- Strikes harden a hold and lengthen it; they never soften one, nor shorten it.
     INSERT INTO @schema@.safety_holds AS h (user_id, state, reason, applied_at, expires_at)
-    VALUES (NEW.user_id, earned, pg_catalog.format('%s points of active strikes', total), now(), ends_at)
+    VALUES (person, earned, pg_catalog.format('%s points of active strikes', total), now(), ends_at)
     ON CONFLICT (user_id) DO UPDATE
     SET state = excluded.state, reason = excluded.reason, applied_at = excluded.applied_at,
         expires_at = CASE WHEN @schema@.is_on_hold(h.user_id)
@@ -227,20 +244,43 @@ BEGIN
         cleared_at = NULL, applied_by_admin = NULL
     WHERE NOT @schema@.is_on_hold(h.user_id) OR h.state < excluded.state
        OR (h.state = excluded.state AND h.expires_at < excluded.expires_at);
+END;
+$$;
+COMMENT ON FUNCTION @private@.apply_strikes(uuid) IS
+    'Internal. Puts a user on the hold that the active strikes have earned. Volatile.';
+
+CREATE OR REPLACE FUNCTION hold_by_strikes() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    -- Nothing would apply such a strike when its window opens.
+    IF NEW.window_start > clock_timestamp() + interval '1 minute'
+       AND (TG_OP = 'INSERT' OR NEW.window_start > OLD.window_start + interval '1 ms') THEN
+        RAISE EXCEPTION 'a strike cannot start in the future (window_start %)', NEW.window_start
+            USING ERRCODE = 'check_violation', COLUMN = 'window_start', HINT = 'Set window_start to now().';
+    END IF;
+    -- Saving a strike unchanged, or reducing it, must not renew a hold that staff cleared.
+    -- JavaScript clients send the times back with a precision of milliseconds.
+    IF NEW.points = 0 OR TG_OP = 'UPDATE' AND NEW.user_id = OLD.user_id AND NEW.points <= OLD.points
+       AND NEW.window_start >= OLD.window_start - interval '1 ms'
+       AND NEW.window_end <= OLD.window_end + interval '1 ms' THEN
+        RETURN NULL;
+    END IF;
+    PERFORM @private@.apply_strikes(NEW.user_id);
     RETURN NULL;
 END;
 $$;
 COMMENT ON FUNCTION hold_by_strikes() IS
-    'Trigger: strikes whose window is open and whose points reach community_core.linkup_soft_hold_points put a soft hold, at community_core.linkup_hard_hold_points a hard one.';
+    'Trigger: strikes whose window is open and whose points reach community_core.linkup_soft_hold_points put a soft hold, at community_core.linkup_hard_hold_points a hard one. Refuses (23514) a start that is more than a minute ahead.';
 CREATE OR REPLACE TRIGGER user_strikes_hold AFTER INSERT OR UPDATE ON user_strikes
-    FOR EACH ROW WHEN (NEW.points > 0) EXECUTE FUNCTION hold_by_strikes();
+    FOR EACH ROW EXECUTE FUNCTION hold_by_strikes();
 
 CREATE OR REPLACE FUNCTION release_expired_holds(at timestamptz DEFAULT now()) RETURNS bigint
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    WITH released AS (
-        UPDATE @schema@.safety_holds h SET state = 'none', cleared_at = release_expired_holds.at
-        WHERE h.state IN ('soft_hold', 'hard_hold') AND h.expires_at <= release_expired_holds.at RETURNING 1)
-    SELECT pg_catalog.count(*) FROM released
+    SELECT @private@.run_step('release holds',
+        $step$UPDATE @schema@.safety_holds h SET state = 'none', cleared_at = $2 WHERE h.id = ANY ($1)$step$,
+        ARRAY(SELECT h.id FROM @schema@.safety_holds h
+              WHERE h.state IN ('soft_hold', 'hard_hold') AND h.expires_at <= release_expired_holds.at FOR NO KEY UPDATE SKIP LOCKED),
+        release_expired_holds.at)
 $$;
 COMMENT ON FUNCTION release_expired_holds(timestamptz) IS
 $$Marks the expired holds as cleared, and returns their number.

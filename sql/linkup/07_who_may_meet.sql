@@ -6,6 +6,15 @@
 CREATE INDEX users_without_consent_idx ON users (id)
     WHERE (age_consent AND terms_consent AND privacy_consent) IS NOT TRUE;
 
+CREATE OR REPLACE FUNCTION @private@.is_minor(birthday date) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN (birthday > timezone('UTC', now())::date - make_interval(years => community_core.linkup_setting('minimum_age'))) IS TRUE;
+END;
+$$;
+COMMENT ON FUNCTION @private@.is_minor(date) IS
+    'Internal. Checks whether a person is younger than the setting linkup_minimum_age. Stable.';
+
 -- Each purpose has these objections. A user is "removed" while deleted, suspended, under a hard
 -- hold, or without one of the three consents.
 --
@@ -14,6 +23,9 @@ CREATE INDEX users_without_consent_idx ON users (id)
 --   join       get a place among others     the person is removed, not active or on any hold; a block
 --   exchange   get a new contact            one of them is removed; a block; a latest answer is no
 --   read       read an exchanged contact    as for exchange, but the other may be suspended or held
+--
+-- Being a minor is an objection to all but stay. maintain() acts on stay, and must not cancel
+-- meetings because the minimum age was raised. follow_birthday removes a minor instead.
 CREATE OR REPLACE FUNCTION @private@.objections(purpose text, person uuid, others uuid[] DEFAULT '{}')
 RETURNS text[]
 LANGUAGE plpgsql STABLE
@@ -28,6 +40,7 @@ BEGIN
         SELECT u.deleted_at IS NOT NULL OR (u.age_consent AND u.terms_consent AND u.privacy_consent) IS NOT TRUE
                OR u.state = 'suspended' AND (purpose <> 'read' OR other = person)
                OR u.state <> 'active' AND purpose = 'join'
+               OR purpose <> 'stay' AND @private@.is_minor(u.birthday)
         INTO is_out FROM @schema@.users u WHERE u.id = other;
         -- A message may go to a group or to a number without a user, but only a user gets a place.
         IF coalesce(is_out, purpose <> 'stay') THEN

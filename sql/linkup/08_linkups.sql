@@ -196,12 +196,18 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp A
 DECLARE
     me CONSTANT uuid := @schema@.current_user_id();
 BEGIN
-    RETURN QUERY SELECT p.linkup_id FROM @schema@.linkup_participants p JOIN @schema@.linkups l ON l.id = p.linkup_id
-    WHERE p.user_id = me AND (p.status <> 'canceled' OR l.state = 'canceled');
+    RETURN QUERY SELECT p.linkup_id FROM @schema@.linkup_participants p
+    WHERE p.user_id = me AND (p.status <> 'canceled' OR p.left_at = (
+        -- The time of the cancellation. An adopted LinkUp has no event, but its initiator's place ended at that time.
+        SELECT coalesce(
+            (SELECT max(e.created_at) FROM @schema@.domain_events e
+             WHERE e.entity_type = 'linkups' AND e.entity_id = l.id AND e.to_state = 'canceled'),
+            (SELECT host.left_at FROM @schema@.linkup_participants host WHERE host.linkup_id = l.id AND host.user_id = l.initiator_user_id))
+        FROM @schema@.linkups l WHERE l.id = p.linkup_id AND l.state = 'canceled'));
 END;
 $$;
 COMMENT ON FUNCTION my_shared_linkup_ids() IS
-    'Returns the LinkUps that the signed-in user is a participant of and has not left. Stable. For policies.';
+    'Returns the LinkUps that the signed-in user is a participant of, or was until their cancellation. Stable. For policies.';
 CREATE OR REPLACE FUNCTION my_linkup_ids() RETURNS SETOF uuid
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -33,7 +33,7 @@ Arguments:
 - region_id: The region of the LinkUp.
 - present_ids: The users who already take part, as `present_user_ids` returns them.
 Returns: An object with the lists `passed` and `failed`. The filters are `active`, `region`, `entitled`, `not_on_hold` and `not_blocked`.
-A user without `age_consent`, `terms_consent` or `privacy_consent` fails `active`.
+A minor, or a user without `age_consent`, `terms_consent` or `privacy_consent`, fails `active`.
 Errors: None.
 Example:
 -- As the service:
@@ -92,6 +92,8 @@ CREATE OR REPLACE FUNCTION admit_linkup() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     existing @schema@.linkups;
+    fewest   integer;
+    most     integer;
 BEGIN
     -- A row whose key is taken is never inserted. The row lock keeps the key taken.
     SELECT l.* INTO existing FROM @schema@.linkups l
@@ -103,12 +105,20 @@ BEGIN
         -- Waits for a concurrent deletion of the user: see lock_for_deletion.
         PERFORM FROM @schema@.users u WHERE u.id = NEW.initiator_user_id FOR KEY SHARE;
         PERFORM @schema@.require_initiator(NEW.initiator_user_id, NEW.region_id);
+        -- linkups_check_brief, which fires next, refuses a malformed brief.
+        IF NEW.brief ? 'group_size' AND @schema@.valid_brief(NEW.brief) THEN
+            fewest := NEW.brief #>> '{group_size,min}';
+            most := NEW.brief #>> '{group_size,max}';
+            NEW.min_size := greatest(NEW.min_size, fewest);
+            -- 6 is the column's default.
+            NEW.max_size := CASE NEW.max_size WHEN 6 THEN coalesce(most, greatest(fewest, 6)) ELSE least(NEW.max_size, most) END;
+        END IF;
     END IF;
     RETURN NEW;
 END;
 $$;
 COMMENT ON FUNCTION admit_linkup() IS
-    'Trigger: refuses a new LinkUp of a user who may not initiate one (42501).';
+    'Trigger: refuses a new LinkUp of a user who may not initiate one (42501), and applies the group_size of its brief to min_size and max_size.';
 CREATE OR REPLACE TRIGGER linkups_admit BEFORE INSERT ON linkups
     FOR EACH ROW EXECUTE FUNCTION admit_linkup();
 

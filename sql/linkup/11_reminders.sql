@@ -68,6 +68,10 @@ BEGIN
         WHERE l.id = NEW.id AND l.state = 'broadcasting' AND l.event_time <= now() AND l.acceptance_window_ends_at > now();
     END IF;
     IF NEW.state <> 'draft' AND coalesce(NEW.event_time > now(), true) THEN
+        -- follow_block misses a LinkUp that was over or not yet committed at the time of the block.
+        PERFORM @private@.remove_guest(g.linkup_id, g.user_id) FROM @private@.expected_guests g
+        JOIN @schema@.user_blocks b ON b.blocker_user_id = g.initiator_user_id AND b.blocked_user_id = g.user_id
+        WHERE g.linkup_id = NEW.id;
         UPDATE @schema@.linkup_reminders r SET status = 'failed'
         WHERE r.linkup_id = NEW.id AND r.status = 'pending' AND r.reminder_type = 'moved';
         PERFORM @schema@.remind(NEW.id, told.user_id, 'moved', NEW.id)
@@ -139,10 +143,16 @@ SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
     linkup_ids CONSTANT uuid[] := CASE WHEN completed_id IS NOT NULL THEN ARRAY[completed_id]
         ELSE ARRAY(SELECT l.id FROM @schema@.linkups l WHERE l.state = 'locked' AND l.event_time <= at) END;
-BEGIN
-    UPDATE @schema@.linkup_reminders gone SET status = 'failed' WHERE gone.id = ANY (ARRAY(
+    outdated   CONSTANT uuid[] := ARRAY(
         SELECT r.id FROM @schema@.linkup_reminders r
-        WHERE r.linkup_id = ANY (linkup_ids) AND r.status = 'pending' AND @private@.is_outdated(r.*, at) FOR NO KEY UPDATE SKIP LOCKED));
+        WHERE r.linkup_id = ANY (linkup_ids) AND r.status = 'pending' AND @private@.is_outdated(r.*, at) FOR NO KEY UPDATE SKIP LOCKED);
+    failing    CONSTANT text := $step$UPDATE @schema@.linkup_reminders r SET status = 'failed' WHERE r.id = ANY ($1)$step$;
+BEGIN
+    IF completed_id IS NULL THEN
+        PERFORM @private@.run_step('fail outdated reminders', failing, outdated, at);
+    ELSE
+        EXECUTE failing USING outdated;
+    END IF;
 END;
 $$;
 COMMENT ON FUNCTION @private@.drop_outdated_reminders(uuid, timestamptz) IS

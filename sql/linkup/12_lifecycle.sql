@@ -15,12 +15,10 @@ BEGIN
     IF NOT FOUND THEN
         INSERT INTO @schema@.linkups AS l
             (initiator_user_id, region_id, brief, linkup_create_key, event_time, acceptance_window_ends_at,
-             venue, correlation_id, min_size, max_size)
+             venue, correlation_id)
         VALUES (create_linkup.initiator_user_id, create_linkup.region_id, create_linkup.brief,
                 create_linkup.linkup_create_key, create_linkup.event_time, create_linkup.acceptance_window_ends_at,
-                create_linkup.venue, coalesce(create_linkup.correlation_id, @schema@.request_correlation_id()),
-                coalesce((create_linkup.brief #>> '{group_size,min}')::int, 2),
-                coalesce((create_linkup.brief #>> '{group_size,max}')::int, GREATEST((create_linkup.brief #>> '{group_size,min}')::int, 6)))
+                create_linkup.venue, coalesce(create_linkup.correlation_id, @schema@.request_correlation_id()))
         ON CONFLICT (linkup_create_key) DO NOTHING RETURNING l.* INTO linkup;
         IF FOUND THEN
             RETURN linkup;
@@ -222,6 +220,12 @@ CREATE OR REPLACE FUNCTION close_linkup(linkup_id uuid, pending_to invite_state)
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     UPDATE @schema@.linkup_reminders r SET status = 'failed'
     WHERE r.linkup_id = close_linkup.linkup_id AND r.status = 'pending';
+    -- The time now() identifies the people whose places this call closes, so it must differ from that of an earlier
+    -- departure in the same transaction.
+    UPDATE @schema@.linkup_participants p SET left_at = now() - interval '1 microsecond'
+    WHERE p.linkup_id = close_linkup.linkup_id AND p.status = 'canceled' AND p.left_at = now();
+    UPDATE @schema@.linkup_invites i SET closed_at = now() - interval '1 microsecond'
+    WHERE i.linkup_id = close_linkup.linkup_id AND i.state = 'closed' AND i.closed_at = now();
     -- The callers tell the group of a cancellation.
     SELECT @schema@.remind(i.linkup_id, i.invited_user_id, CASE i.state WHEN 'pending' THEN 'waitlist_closed' ELSE 'expired' END, i.id)
     FROM @schema@.linkup_invites i
@@ -243,7 +247,11 @@ DECLARE
     linkup @schema@.linkups := @schema@.linkup_for_move(linkup_id);
     was_draft CONSTANT boolean := linkup.state = 'draft';
 BEGIN
-    IF linkup.state <> 'canceled' THEN
+    -- A cancellation would end the guests' right to give feedback.
+    IF linkup.state = 'locked' AND @schema@.is_over(linkup) AND NOT @schema@.is_service() THEN
+        RAISE EXCEPTION 'LinkUp % cannot be canceled, because its time has passed', linkup.id
+            USING ERRCODE = 'check_violation', HINT = 'If it did not take place, cancel it as service_role.';
+    ELSIF linkup.state <> 'canceled' THEN
         UPDATE @schema@.linkups l SET state = 'canceled', canceled_reason = cancel.reason
         WHERE l.id = linkup.id RETURNING l.* INTO linkup;
         PERFORM @schema@.close_linkup(linkup.id, 'closed');
@@ -265,7 +273,7 @@ Arguments:
 - reason: The reason, which is stored in `canceled_reason`.
 Errors:
 - 23503: The LinkUp does not exist.
-- 23514: The LinkUp is over.
+- 23514: The LinkUp is completed or expired, or the initiator cancels a locked one after its `event_time`.
 - 42501: The caller is neither the initiator nor the service.
 Example:
 -- As Ada:

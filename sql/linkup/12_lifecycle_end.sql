@@ -35,27 +35,26 @@ SELECT state FROM complete(:'coffee');$$;
 CREATE OR REPLACE FUNCTION expire_due(at timestamptz DEFAULT now()) RETURNS bigint
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    due     uuid;
-    expired bigint := 0;
+    expired bigint;
 BEGIN
-    FOR due IN
-        SELECT l.id FROM @schema@.linkups l
-        WHERE l.state IN ('draft', 'broadcasting') AND l.acceptance_window_ends_at <= at
-           OR l.state = 'broadcasting' AND l.event_time <= at AND @schema@.is_over(l, at)
-        ORDER BY l.id FOR NO KEY UPDATE SKIP LOCKED
-    LOOP
-        UPDATE @schema@.linkups l SET state = 'expired' WHERE l.id = due;
-        PERFORM @schema@.close_linkup(due, 'expired');
-        expired := expired + 1;
-    END LOOP;
+    expired := @private@.run_step('expire LinkUps',
+        $step$UPDATE @schema@.linkups l SET state = 'expired' WHERE l.id = ANY ($1);
+              SELECT @schema@.close_linkup(due.id, 'expired') FROM unnest($1) AS due (id)$step$,
+        ARRAY(SELECT l.id FROM @schema@.linkups l
+              WHERE l.state IN ('draft', 'broadcasting') AND l.acceptance_window_ends_at <= at
+                 OR l.state = 'broadcasting' AND l.event_time <= at AND @schema@.is_over(l, at)
+              ORDER BY l.id FOR NO KEY UPDATE SKIP LOCKED), at);
     -- Invites whose own time is over before their LinkUp's. People on a waitlist have answered.
-    UPDATE @schema@.linkup_invites i SET state = 'expired', closed_at = at
-    WHERE i.id IN (SELECT d.id FROM @schema@.linkup_invites d
-                   WHERE d.state = 'pending' AND d.expires_at <= at AND NOT @schema@.is_waiting(d)
-                   FOR NO KEY UPDATE SKIP LOCKED);
+    PERFORM @private@.run_step('expire invites',
+        $step$UPDATE @schema@.linkup_invites i SET state = 'expired', closed_at = $2 WHERE i.id = ANY ($1)$step$,
+        ARRAY(SELECT d.id FROM @schema@.linkup_invites d
+              WHERE d.state = 'pending' AND d.expires_at <= at AND NOT @schema@.is_waiting(d)
+              FOR NO KEY UPDATE SKIP LOCKED), at);
     -- Removals and places that were skipped because the LinkUp was locked, and users whose deleted_at the service has set.
     -- OFFSET keeps is_removed from running for every user who was ever deleted.
-    PERFORM @schema@.remove_from_linkups(r.user_id)
+    PERFORM @private@.run_step('remove users from LinkUps',
+        $step$SELECT @schema@.remove_from_linkups(due.id) FROM unnest($1) AS due (id)$step$, ARRAY(
+    SELECT r.user_id
     FROM (SELECT c.user_id
           FROM (SELECT u.id FROM @schema@.users u WHERE u.state = 'suspended' OR u.deleted_at IS NOT NULL
                 UNION SELECT u.id FROM @schema@.users u WHERE (u.age_consent AND u.terms_consent AND u.privacy_consent) IS NOT TRUE
@@ -68,10 +67,17 @@ BEGIN
                         UNION ALL
                         SELECT FROM @schema@.linkups l WHERE l.initiator_user_id = c.user_id AND l.state IN ('broadcasting', 'locked'))
           OFFSET 0) r
-    WHERE @schema@.is_removed(r.user_id);
-    PERFORM @schema@.fill_places(w.linkup_id)
-    FROM (SELECT DISTINCT i.linkup_id FROM @schema@.linkup_invites i
-          WHERE i.state = 'pending' AND i.waitlisted_at IS NOT NULL AND i.offered_at IS NULL) w;
+    WHERE @schema@.is_removed(r.user_id)), at);
+    PERFORM @private@.run_step('fill the places of LinkUps',
+        $step$SELECT @schema@.fill_places(due.id) FROM unnest($1) AS due (id)$step$,
+        ARRAY(SELECT DISTINCT i.linkup_id FROM @schema@.linkup_invites i
+              WHERE i.state = 'pending' AND i.waitlisted_at IS NOT NULL AND i.offered_at IS NULL), at);
+    -- The retention policy spares the body of a pending job.
+    PERFORM @private@.run_step('expire text messages',
+        $step$UPDATE @schema@.sms_outbound_jobs j SET status = 'failed', last_error = 'withheld: it is too late' WHERE j.id = ANY ($1)$step$,
+        ARRAY(SELECT j.id FROM @schema@.sms_outbound_jobs j
+              WHERE j.status = 'pending' AND j.available_at <= at - interval '90 days' AND j.created_at <= at - interval '90 days'
+              FOR NO KEY UPDATE SKIP LOCKED), at);
     PERFORM @private@.drop_outdated_reminders(NULL, expire_due.at);
     RETURN expired;
 END;
@@ -79,8 +85,9 @@ $$;
 COMMENT ON FUNCTION expire_due(timestamptz) IS
 $$Expires the LinkUps that were not locked in time, and returns their number.
 
-It also expires overdue invites, fails the reminders of meetings that have begun, removes users who are soft-deleted or lack a consent
-from upcoming LinkUps, and offers free places to waitlists. It skips rows that another session has locked. `maintain()` calls it.
+It also expires overdue invites, fails the reminders of meetings that have begun and the text messages that have been due for 90 days,
+removes users who are soft-deleted or lack a consent from upcoming LinkUps, and offers free places to waitlists. It skips rows that
+another session has locked, and rows that cause an error, which `status()` reports. `maintain()` calls it.
 Arguments:
 - at: The time that counts as the present.
 Errors: None.

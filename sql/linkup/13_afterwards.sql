@@ -60,22 +60,6 @@ COMMENT ON FUNCTION admit_outcome() IS
 CREATE OR REPLACE TRIGGER linkup_outcomes_admit BEFORE INSERT OR UPDATE ON linkup_outcomes
     FOR EACH ROW EXECUTE FUNCTION admit_outcome();
 
-CREATE OR REPLACE FUNCTION mark_attendance() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    UPDATE @schema@.linkup_participants p SET status = NEW.attendance_response
-    WHERE p.linkup_id = NEW.linkup_id AND p.user_id = NEW.user_id AND p.status <> NEW.attendance_response;
-    RETURN NULL;
-EXCEPTION WHEN integrity_constraint_violation THEN @raise_without_row@;
-END;
-$$;
-COMMENT ON FUNCTION mark_attendance() IS
-    'Trigger: a participant''s own answer sets attended or no_show; unsure leaves it open.';
-CREATE OR REPLACE TRIGGER linkup_outcomes_mark_attendance
-    AFTER INSERT OR UPDATE OF attendance_response ON linkup_outcomes
-    FOR EACH ROW WHEN (NEW.attendance_response IN ('attended', 'no_show'))
-    EXECUTE FUNCTION mark_attendance();
-
 CREATE TABLE contact_exchange_choices (
     id              uuid        NOT NULL DEFAULT gen_random_uuid(),
     linkup_id       uuid        NOT NULL,

@@ -101,29 +101,42 @@ DECLARE
     before  CONSTANT jsonb := CASE WHEN TG_OP <> 'INSERT' THEN pg_catalog.to_jsonb(OLD) ELSE '{}' END;
     after   CONSTANT jsonb := CASE WHEN TG_OP <> 'DELETE' THEN pg_catalog.to_jsonb(NEW) ELSE '{}' END;
     row_now CONSTANT jsonb := CASE WHEN TG_OP = 'DELETE' THEN before ELSE after END;
-    changes jsonb;
+    admin   CONSTANT uuid := @schema@.current_admin_id();
+    subject CONSTANT uuid := coalesce(row_now ->> 'user_id', row_now ->> 'initiator_user_id', row_now ->> 'reported_user_id',
+                                      before ->> 'user_id', CASE TG_TABLE_NAME WHEN 'users' THEN row_now ->> 'id' END);
+    is_erased boolean;
+    is_job    boolean;
+    changes   jsonb;
 BEGIN
     -- 'by_admin': a table that users and jobs change too is logged where an admin does it.
-    IF TG_ARGV[0] = 'by_admin' AND @schema@.current_admin_id() IS NULL THEN
+    IF TG_ARGV[0] = 'by_admin' AND admin IS NULL THEN
         RETURN NULL;
     END IF;
-    SELECT pg_catalog.jsonb_object_agg(key, pg_catalog.jsonb_build_object('from', before -> key, 'to', after -> key))
+    -- An entry must not preserve the text that an erasure or a retention policy removes. Retention runs as the owner.
+    is_erased := subject IS NOT NULL AND NOT EXISTS (SELECT FROM @schema@.users u WHERE u.id = subject AND u.state <> 'deleted');
+    is_job := admin IS NULL AND TG_TABLE_NAME LIKE ANY ('{safety%, user_strikes}')
+              AND pg_has_role(coalesce(nullif(current_setting('role'), 'none'), session_user), current_user, 'USAGE');
+    SELECT jsonb_object_agg(key, jsonb_build_object(
+               'from', CASE WHEN before ->> key IS NULL OR is_plain OR NOT (is_secret OR is_job) THEN before -> key ELSE '"[not logged]"' END,
+               'to', CASE WHEN after ->> key IS NULL OR is_plain OR NOT is_secret THEN after -> key ELSE '"[not logged]"' END))
     INTO changes
-    FROM pg_catalog.jsonb_object_keys(before || after) key
+    FROM jsonb_object_keys(before || after) key, LATERAL (
+        SELECT key ~ '^(id|state|status|points|severity|window_start|window_end|applied_by_admin|.*user_id|.*_at)$',
+               -- The text of an incident or a report may name its reporter, whose erasure does not reach this entry.
+               is_erased OR (TG_TABLE_NAME, key) = ('safety_incidents', 'details')) AS kind (is_plain, is_secret)
     -- The hash of a phone number may belong to a person who is no user, and could then never be erased.
     WHERE key NOT IN ('updated_at', 'reporter_phone_hash') AND before -> key IS DISTINCT FROM after -> key
-      -- The text of a report may name its reporter, whose erasure does not reach this entry.
       AND (TG_TABLE_NAME, key) <> ('safety_reports', 'details');
     IF changes IS NOT NULL THEN
-        PERFORM @schema@.log_admin_action(pg_catalog.lower(TG_OP), TG_TABLE_NAME, (row_now ->> 'id')::uuid,
-            row_now ->> 'reason', pg_catalog.jsonb_build_object(
-                'user_id', coalesce(row_now -> 'user_id', row_now -> 'initiator_user_id'), 'changes', changes));
+        PERFORM @schema@.log_admin_action(lower(TG_OP), TG_TABLE_NAME, (row_now ->> 'id')::uuid,
+            CASE WHEN is_erased THEN NULL WHEN is_job THEN changes #>> '{reason,to}' ELSE row_now ->> 'reason' END,
+            jsonb_build_object('user_id', coalesce(row_now -> 'user_id', row_now -> 'initiator_user_id'), 'changes', changes));
     END IF;
     RETURN NULL;
 END;
 $$;
 COMMENT ON FUNCTION log_admin_change() IS
-    'Trigger with argument always or by_admin: writes what changed, with old and new values, to admin_audit_log; of reporter_phone_hash and the details of a report nothing.';
+    'Trigger with argument always or by_admin: writes what changed, with old and new values, to admin_audit_log. It omits reporter_phone_hash, the details of reports and incidents, the texts of an erased user, and the texts that the owner removes from safety records.';
 CREATE OR REPLACE TRIGGER admin_users_log_admin_change
     AFTER INSERT OR UPDATE OR DELETE ON admin_users
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('always');

@@ -22,6 +22,20 @@ CREATE INDEX magic_links_user_idx ON magic_links (user_id);
 CREATE INDEX magic_links_expires_idx ON magic_links (expires_at);
 CREATE INDEX magic_links_linkup_id_idx ON magic_links (linkup_id);
 
+-- NULL raises no error, so that a client can save a row that it read before the sign-in.
+CREATE OR REPLACE FUNCTION @private@.keep_consumed() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    NEW.consumed_at := OLD.consumed_at;
+    RETURN NEW;
+END;
+$$;
+COMMENT ON FUNCTION @private@.keep_consumed() IS
+    'Internal. Trigger: a consumed link stays consumed, unless its row gets another token.';
+CREATE OR REPLACE TRIGGER magic_links_keep_consumed BEFORE UPDATE ON magic_links
+    FOR EACH ROW WHEN (NEW.consumed_at IS NULL AND NEW.token_hash = OLD.token_hash)
+    EXECUTE FUNCTION @private@.keep_consumed();
+
 CREATE OR REPLACE FUNCTION consume_magic_link(token_hash text, purpose text)
 RETURNS TABLE (user_id uuid, linkup_id uuid)
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

@@ -62,35 +62,33 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
         (SELECT pg_catalog.jsonb_object_agg(o.key, o.value) FROM pg_catalog.jsonb_each(
              CASE pg_catalog.jsonb_typeof(payload #> '{data,object}') WHEN 'object' THEN payload #> '{data,object}' END
              || pg_catalog.jsonb_strip_nulls(pg_catalog.jsonb_build_object('customer',
-                    CASE WHEN payload #>> '{data,object,customer}' IS NULL THEN payload #> '{data,previous_attributes,customer}' END))) o
+                    CASE WHEN payload #>> '{data,object,customer}' IS NULL THEN payload #> '{data,previous_attributes,customer}' END,
+                    'current_period_end', coalesce(payload #> '{data,object,current_period_end}',
+                                                   payload #> '{data,object,items,data,0,current_period_end}')))) o
          WHERE o.key IN ('id', 'object', 'customer', 'subscription', 'status', 'currency', 'amount_total', 'amount_paid',
-                         'amount_due', 'amount', 'total', 'current_period_end', 'cancel_at_period_end', 'cancel_at')
+                         'amount_due', 'amount', 'total', 'current_period_end', 'cancel_at_period_end', 'cancel_at',
+                         'charge', 'payment_intent', 'refunded', 'amount_refunded')
            AND pg_catalog.jsonb_typeof(o.value) IN ('string', 'number', 'boolean'))))
 $$;
 COMMENT ON FUNCTION without_person(jsonb) IS
-    'Returns what accounting needs of a Stripe event: ids, amounts, status and times. Immutable. For people who leave.';
+    'Returns what accounting needs of a Stripe event: ids, amounts, status and times. Immutable. For people who leave, and for events without a customer.';
 
--- Stripe still sends events after a person has left.
+-- No erasure could reliably find an event that names no customer, such as a review without a charge.
+-- The events customer.created, .updated and .deleted have the customer in their id, and a thin event
+-- (v1.…) has only ids.
 CREATE OR REPLACE FUNCTION forget_customer() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    customer CONSTANT text := @private@.customer_of_event(NEW.payload);
 BEGIN
-    IF EXISTS (SELECT FROM @private@.all_stripe_customers c JOIN @schema@.users u ON u.id = c.user_id
-               WHERE c.stripe_customer_id IN (customer, NEW.payload #>> '{data,object,id}')
-                 AND u.state = 'deleted') THEN
-        -- The review of a charge can arrive before the event that names the charge's customer.
-        UPDATE @schema@.stripe_events e SET payload = @schema@.without_person(e.payload)
-        WHERE coalesce(e.payload #>> '{data,object,charge}', e.payload #>> '{data,object,id}') = NEW.payload #>> '{data,object,id}'
-          AND e.payload #>> '{data,object,customer}' IS NULL AND e.payload <> @schema@.without_person(e.payload);
+    IF coalesce(NEW.payload #>> '{data,object,customer}', NEW.payload #>> '{data,previous_attributes,customer}') IS NULL
+       AND NEW.event_type !~ '^(customer[.](created|updated|deleted)$|v[0-9]+[.])' AND NEW.payload IS DISTINCT FROM OLD.payload THEN
         NEW.payload := @schema@.without_person(NEW.payload);
     END IF;
     RETURN NEW;
 END;
 $$;
 COMMENT ON FUNCTION forget_customer() IS
-    'Trigger: stores an event of a deleted user without the person, and removes the person from earlier events of the same payment.';
-CREATE OR REPLACE TRIGGER stripe_events_forget_customer BEFORE INSERT ON stripe_events
+    'Trigger: stores an event that names no customer without its personal data.';
+CREATE OR REPLACE TRIGGER stripe_events_forget_customer BEFORE INSERT OR UPDATE OF payload ON stripe_events
     FOR EACH ROW EXECUTE FUNCTION forget_customer();
 
 CREATE OR REPLACE FUNCTION @private@.lock_for_deletion(user_id uuid) RETURNS void
@@ -125,6 +123,23 @@ BEGIN
     IF NOT FOUND OR person.phone_e164 = gone THEN
         RETURN false;
     END IF;
+    -- Keep what safety and accounting need: strikes, holds, incidents, reports and billing. Keep the hash of the phone
+    -- number of people who are suspended, struck, held or under investigation, so that they cannot return as new users.
+    IF person.state IN ('suspended', 'deleted') AND person.suspended_at IS NOT NULL
+       OR EXISTS (SELECT FROM @schema@.safety_reports r WHERE r.reported_user_id = person.id AND r.status <> 'resolved')
+       OR EXISTS (SELECT FROM @schema@.user_strikes s WHERE s.user_id = person.id)
+       OR EXISTS (SELECT FROM @schema@.safety_holds h WHERE h.user_id = person.id AND h.state <> 'none')
+       OR EXISTS (SELECT FROM @schema@.safety_incidents i WHERE i.user_id = person.id AND i.status <> 'resolved') THEN
+        known_hash := person.phone_hash;
+    END IF;
+    -- This comes first, because log_admin_change copies no text of a deleted user. It fires erase_copies, which needs the account.
+    UPDATE @schema@.users u
+    SET state = 'deleted', first_name = 'Deleted', last_name = 'User', birthday = '1900-01-01', email = NULL,
+        phone_e164 = gone, region_id = NULL,
+        phone_hash = coalesce(known_hash,
+            pg_catalog.encode(pg_catalog.sha256(pg_catalog.convert_to(gone, 'UTF8')), 'hex'))
+    WHERE u.id = person.id;
+
     -- Other people are not left waiting.
     FOR open_linkup IN
         SELECT l.id FROM @schema@.linkups l
@@ -161,7 +176,7 @@ BEGIN
     DELETE FROM @private@.latest_answers a WHERE person.id IN (a.chooser_user_id, a.target_user_id);
     DELETE FROM @schema@.contact_exchanges e WHERE person.id IN (e.user_a_id, e.user_b_id);
     DELETE FROM @schema@.user_blocks b WHERE person.id IN (b.blocker_user_id, b.blocked_user_id);
-    UPDATE @schema@.linkup_outcomes o SET feedback = NULL WHERE o.user_id = person.id AND o.feedback IS NOT NULL;
+    UPDATE @schema@.linkup_outcomes o SET feedback = NULL WHERE o.user_id = person.id;
     UPDATE @schema@.profiles p
     SET state = 'empty', fingerprint = '{}', activity_patterns = '[]', boundaries = '{}', preferences = '{}',
         active_intent = NULL, last_interview_step = NULL
@@ -172,20 +187,6 @@ BEGIN
     UPDATE @schema@.region_memberships m SET released_at = GREATEST(now(), m.joined_at)
     WHERE m.user_id = person.id AND m.released_at IS NULL;
 
-    -- Keep what safety and accounting need: strikes, holds, incidents, reports and billing. Keep the hash of the phone
-    -- number of people with strikes, holds or open incidents, so that they cannot return as new users.
-    IF EXISTS (SELECT FROM @schema@.user_strikes s WHERE s.user_id = person.id)
-       OR EXISTS (SELECT FROM @schema@.safety_holds h WHERE h.user_id = person.id AND h.state <> 'none')
-       OR EXISTS (SELECT FROM @schema@.safety_incidents i WHERE i.user_id = person.id AND i.status <> 'resolved') THEN
-        known_hash := person.phone_hash;
-    END IF;
-    UPDATE @schema@.users u
-    SET state = 'deleted', first_name = 'Deleted', last_name = 'User', birthday = '1900-01-01', email = NULL,
-        phone_e164 = gone, region_id = NULL,
-        phone_hash = coalesce(known_hash,
-            pg_catalog.encode(pg_catalog.sha256(pg_catalog.convert_to(gone, 'UTF8')), 'hex'))
-    WHERE u.id = person.id;
-    -- That UPDATE fires erase_copies, which needs the account, and erase_from_logs.
     DELETE FROM @schema@.auth_user_map m WHERE m.user_id = person.id;
     PERFORM @schema@.log_admin_action('delete_user', 'users', person.id);
     RETURN true;
@@ -231,6 +232,26 @@ Example:
 -- As Cleo:
 SELECT delete_user(:'cleo');$$;
 GRANT EXECUTE ON FUNCTION delete_user(uuid) TO authenticated, service_role;
+
+-- Messages and events outlive the row of their user, and only that row leads delete_user to them.
+CREATE OR REPLACE FUNCTION @private@.require_erased() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF OLD.phone_e164 <> 'deleted:' || OLD.id THEN
+        RAISE EXCEPTION 'cannot delete user %, whose personal data is not erased', OLD.id
+            USING ERRCODE = 'restrict_violation', HINT = format('Call %s.delete_user(%L) first.', $name$@schema@$name$, OLD.id);
+    ELSIF OLD.phone_hash <> encode(sha256(convert_to(OLD.phone_e164, 'UTF8')), 'hex') THEN
+        RAISE EXCEPTION 'cannot delete user %, whose phone hash is retained for safety', OLD.id
+            USING ERRCODE = 'restrict_violation',
+                  HINT = 'Delete the row after the retention policy has removed the hash, by default 12 months after delete_user.';
+    END IF;
+    RETURN OLD;
+END;
+$$;
+COMMENT ON FUNCTION @private@.require_erased() IS
+    'Internal. Trigger: refuses (23001) to delete a user who is not erased, or whose phone hash is retained.';
+CREATE OR REPLACE TRIGGER users_require_erased BEFORE DELETE ON users
+    FOR EACH ROW EXECUTE FUNCTION @private@.require_erased();
 
 CREATE OR REPLACE FUNCTION follow_soft_deletion() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

@@ -9,7 +9,9 @@ LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 BEGIN
     RETURN (SELECT bool_or(o.verified_at IS NULL AND o.expires_at > at AND o.attempts < community_core.linkup_setting('otp_attempts'))
-            FROM @schema@.otp_sessions o WHERE o.user_id = person AND (o.verified_at IS NULL OR o.verified_at >= since));
+            FROM @schema@.otp_sessions o
+            WHERE o.user_id = person AND o.expires_at > since AND (o.verified_at IS NULL OR o.verified_at >= since)
+              AND (o.attempts < community_core.linkup_setting('otp_attempts') OR o.updated_at >= since));
 END;
 $$;
 COMMENT ON FUNCTION @private@.has_open_code(uuid, timestamptz, timestamptz) IS
@@ -22,14 +24,16 @@ LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     RETURN (SELECT bool_or(i.state = 'pending' AND coalesce(i.expires_at > at, true) AND NOT @schema@.is_over(l.*, at))
             FROM @schema@.linkup_invites i JOIN @schema@.linkups l ON l.id = i.linkup_id
-            WHERE i.invited_user_id = person AND (i.state = 'pending' OR i.updated_at >= since));
+            WHERE i.invited_user_id = person AND (i.state = 'pending' OR i.updated_at >= since)
+              AND coalesce(i.expires_at > since, true) AND NOT @schema@.is_over(l.*, since));
 END;
 $$;
 COMMENT ON FUNCTION @private@.has_open_invite(uuid, timestamptz, timestamptz) IS
     'Internal. Checks whether a user can still answer an invite. Stable.';
 
 CREATE OR REPLACE FUNCTION @private@.has_coming_linkup(person uuid, since timestamptz,
-                                                       at timestamptz) RETURNS boolean
+                                                       due_at timestamptz, at timestamptz)
+RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 BEGIN
@@ -41,12 +45,13 @@ BEGIN
               UNION ALL
               SELECT o.id, o.state IN ('broadcasting', 'locked'), o.updated_at FROM @schema@.linkups o WHERE o.initiator_user_id = person
         ) AS place (linkup_id, is_held, updated_at) JOIN @schema@.linkups l ON l.id = place.linkup_id
-        -- A message that was queued after the meeting or the cancellation tells of it.
+        -- A message that was queued after the cancellation, or that became due after the meeting, tells of it.
         WHERE l.state <> 'draft' AND (place.is_held OR place.updated_at > since)
-          AND (coalesce(l.event_time > since, true) OR (l.state <> 'completed' AND l.updated_at > since)));
+          AND CASE WHEN l.state IN ('locked', 'completed') THEN coalesce(l.event_time > due_at, true)
+                   ELSE coalesce(l.event_time > since, true) OR l.updated_at > since END);
 END;
 $$;
-COMMENT ON FUNCTION @private@.has_coming_linkup(uuid, timestamptz, timestamptz) IS
+COMMENT ON FUNCTION @private@.has_coming_linkup(uuid, timestamptz, timestamptz, timestamptz) IS
     'Internal. Checks whether a user has a place in a LinkUp that is still to come. Stable.';
 
 CREATE OR REPLACE FUNCTION @private@.purpose_obstacle(job sms_outbound_jobs, at timestamptz)
@@ -60,12 +65,14 @@ DECLARE
         WHEN job.purpose ~* '(^|[^a-z])(otp|sign.?in|login|verification)(.code)?$' THEN 'code'
         WHEN job.purpose ~* '(^|[^a-z])(invite|invitation)$' THEN 'invitation'
         WHEN job.purpose ~* '(^|[^a-z])reminder$' THEN 'reminder' END;
-    -- The server can schedule a job by its available_at, until the first claim overwrites that.
-    due_at  CONSTANT timestamptz := CASE job.attempts WHEN 0 THEN greatest(job.created_at, job.available_at) ELSE job.created_at END;
+    -- The server can schedule a job by its available_at. A claim overwrites that with the time of the next attempt.
+    due_at  CONSTANT timestamptz := greatest(job.created_at, job.available_at);
     is_open boolean;
 BEGIN
     IF kind IN ('invitation', 'reminder') AND @schema@.is_removed(person) THEN
         RETURN 'withheld: the user is suspended';
+    ELSIF due_at <= at - interval '90 days' THEN
+        is_open := false;
     ELSIF job.expires_at IS NOT NULL THEN
         is_open := job.expires_at > at;
     ELSIF kind = 'code' THEN
@@ -76,7 +83,7 @@ BEGIN
     ELSIF kind = 'invitation' THEN
         is_open := coalesce(@private@.has_open_invite(person, job.created_at, at), at < due_at + interval '1 day');
     ELSIF kind = 'reminder' THEN
-        is_open := coalesce(@private@.has_coming_linkup(person, job.created_at, at), at < due_at + interval '1 day');
+        is_open := coalesce(@private@.has_coming_linkup(person, job.created_at, due_at, at), at < due_at + interval '1 day');
     END IF;
     RETURN CASE WHEN NOT is_open THEN 'withheld: it is too late' END;
 END;

@@ -90,9 +90,12 @@ BEGIN
                        WHEN @schema@.has_any(e.payload, own::text[]) THEN @schema@.redacted(e.payload, names, keys)
                        ELSE @schema@.redacted(e.payload, '{}', keys) END
     WHERE e.user_id = person OR @schema@.has_any(e.payload, CASE WHEN e.user_id IS NULL THEN contacts ELSE keys END);
-    -- Disputes, reviews and other events name no customer, but can have the person's name, street and IP address.
+    -- A stored dispute or review that keep_erased has not seen can have the person's name, street and IP address.
     UPDATE @schema@.stripe_events e SET payload = @schema@.without_person(e.payload)
-    WHERE e.payload #>> '{data,object,customer}' IS NULL AND @private@.customer_of_event(e.payload) = ANY (keys);
+    WHERE e.payload #>> '{data,object,customer}' IS NULL AND e.payload <> @schema@.without_person(e.payload)
+      AND (@private@.customer_of_event(e.payload) = ANY (keys) OR e.payload #>> '{data,object,payment_intent}' IN (
+               SELECT paid.payload #>> '{data,object,payment_intent}' FROM @schema@.stripe_events paid
+               WHERE paid.payload #>> '{data,object,customer}' = ANY (keys)));
     UPDATE @schema@.stripe_events e
     SET payload = CASE WHEN EXISTS (SELECT FROM @private@.all_stripe_customers c
                                     WHERE c.stripe_customer_id IN (e.payload #>> '{data,object,customer}', e.payload #>> '{data,object,id}')
@@ -121,7 +124,7 @@ BEGIN
     SET body_ciphertext = NULL, body_iv = NULL, body_tag = NULL, to_e164 = gone,
         status = CASE j.status WHEN 'pending' THEN 'failed' ELSE j.status END,
         -- An error of the gateway names the number.
-        last_error = CASE j.status WHEN 'pending' THEN 'the user left' END
+        last_error = CASE j.status WHEN 'pending' THEN 'withheld: the user left' END
     WHERE j.user_id = person.id OR (j.user_id IS NULL AND @schema@.phone_of(j.to_e164) = ANY (phones));
 END;
 $$;
@@ -172,11 +175,12 @@ BEGIN
     PERFORM @schema@.erase_from_events(person.id, names, keys, addresses);
     PERFORM @schema@.erase_from_messages(person, phones);
     DELETE FROM @private@.former_user_identifiers f WHERE f.person_id = person.id;
-    RETURN NEW;
+    RETURN NULL;
 END;
 $$;
 COMMENT ON FUNCTION erase_copies() IS
     'Trigger: removes a user''s names, addresses and numbers, former ones too, from reports, events and messages.';
-CREATE OR REPLACE TRIGGER users_erase_copies BEFORE UPDATE OF phone_e164 ON users
+-- The name sorts before users_forget_phone_hash, which removes the hash that finds a report.
+CREATE OR REPLACE TRIGGER users_erase_copies AFTER UPDATE OF phone_e164 ON users
     FOR EACH ROW WHEN (NEW.phone_e164 = 'deleted:' || NEW.id AND OLD.phone_e164 <> NEW.phone_e164)
     EXECUTE FUNCTION erase_copies();

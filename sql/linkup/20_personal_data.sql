@@ -6,7 +6,7 @@ SELECT community_core.declare_personal_data('users', 'id', exclude => '{phone_ha
     covers => '{first_name,last_name,phone_e164,email,birthday}',
     erasure => 'The row stays as an anonymous user: without name, number, address, birthday and account.');
 SELECT community_core.declare_personal_data('users', 'phone_hash', holds => 'copy', stays => true,
-    erasure => 'After a strike, a hold or an open incident, the hash stays for 12 months, so that the person cannot return as new.');
+    erasure => 'After a suspension, a strike, a hold, or an unresolved report or incident, the hash stays for 12 months, so that the person cannot return as new.');
 SELECT community_core.declare_personal_data('former_user_identifiers', 'person_id',
     covers => '{value}');
 SELECT community_core.declare_personal_data('otp_sessions', 'user_id', exclude => '{otp_hash}');
@@ -21,6 +21,8 @@ SELECT community_core.declare_personal_data('region_memberships', 'user_id',
 CREATE INDEX domain_events_entity_id_idx ON domain_events (entity_id);
 SELECT community_core.declare_personal_data('domain_events', 'entity_id', covers => '{payload}',
     erasure => 'An event about the user loses its payload. Other events that are tied to the user by an id are redacted.');
+SELECT community_core.declare_personal_data('skipped_rows', 'row_id', exported => false,
+    stays => true, erasure => 'The id stays until the next run of the job.');
 
 -- Messages
 SELECT community_core.declare_personal_data('sms_messages', 'user_id',

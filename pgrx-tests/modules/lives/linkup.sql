@@ -143,6 +143,11 @@ SELECT id, initiator_user_id, state FROM coming WHERE state <> 'draft' AND initi
 SELECT l.id, invited_user_id, i.state FROM coming l JOIN linkup_invites i ON linkup_id = l.id
 WHERE i.state IN ('pending', 'accepted') AND sent_at IS NOT NULL AND invited_user_id IN (TABLE barred);
 
+-- Never: A guest whom the initiator blocks has a place or an open invite.
+SELECT l.id, blocked_user_id FROM coming l JOIN user_blocks ON blocker_user_id = initiator_user_id
+JOIN linkup_invites i ON (linkup_id, invited_user_id) = (l.id, blocked_user_id)
+WHERE i.state IN ('pending', 'accepted') AND sent_at IS NOT NULL;
+
 -- Never: Contacts are exchanged without two yeses.
 SELECT id FROM contact_exchanges e
 WHERE user_a_id >= user_b_id

@@ -10,7 +10,7 @@ INSERT INTO test.filled VALUES
     ('the table records events as they happen',
      '{forum.report_evidence, founders.consent_audit_log, linkup.domain_events, linkup.profile_events, spaces.audit_logs,
        spaces.feature_flag_audit, spaces.post_versions, spaces.report_evidence, spaces.reports, spaces_private.space_guests,
-       founders_private.deleted_profiles, linkup_private.latest_answers}'),
+       founders_private.deleted_profiles, linkup_private.answered_no_shows, linkup_private.latest_answers}'),
     ('only a new answer makes up for a withheld exchange', '{linkup.contact_exchanges}'),
     ('the application has decided about past rows', '{linkup.entitlements, linkup.safety_holds, spaces.privilege_thresholds}'),
     ('backfill_reputation adds them on request', '{spaces.reputation_aggregates, spaces.reputation_events}');

@@ -17,6 +17,7 @@ SELECT enqueue_sms(purpose, test.id(2), '+14155550102', purpose, '\x01', NULL, N
 \set later 'SET LOCAL test.delay = '
 \set lock 'SELECT accept_invite(id) FROM linkup_invites; SELECT lock_linkup(id, 0) FROM linkups; '
 \set move 'UPDATE users SET phone_e164 = ''+14155550109'' WHERE id = test.id(2); '
+\set scheduled 'DELETE FROM sms_outbound_jobs WHERE purpose <> ''reminder''; UPDATE sms_outbound_jobs SET available_at = now() + ''3 days''; ' :later '''3 days''; '
 SET test.delay = '0';
 
 INSERT INTO test.things VALUES ('claimed', $$SELECT purpose FROM claim_sms_jobs(9, now() + current_setting('test.delay')::interval)$$);
@@ -45,6 +46,12 @@ INSERT INTO test.causes VALUES
     (:'move' || $$SELECT test.holds(NOT verify_otp(test.id(2), repeat('c', 64)))$$, '-'),
     ($$SELECT enqueue_sms('again', test.id(2), '+14155550102', 'otp', NULL, NULL, NULL)$$, 'invite notice otp reminder'),
     ($$SELECT cancel(id) FROM linkups; SELECT enqueue_sms('canceled', test.id(2), '+14155550102', 'reminder', NULL, NULL, NULL)$$, 'notice otp reminder'),
+    ($$UPDATE otp_sessions SET expires_at = now() - interval '20 days'$$, 'invite notice otp reminder'),
+    ($$UPDATE linkup_invites SET expires_at = now() - interval '1 day'$$, 'invite notice otp reminder'),
+    (:'lock' || :'scheduled', 'reminder'),
+    (:'lock' || :'scheduled' || $$SELECT claim_sms_jobs(9, now() + '3 days'); $$ || :'later' || $$'73 hours'$$, 'reminder'),
+    (:'lock' || :'scheduled' || 'SELECT cancel(id) FROM linkups', '-'),
+    (:'later' || $$'91 days'$$, '-'),
     ($$SELECT enqueue_sms('nowhere', NULL, 'n/a', 'notice', NULL, NULL, NULL)$$, '23514'),
     ($$SELECT enqueue_sms('no body', NULL, '+14155550102', 'notice', NULL, '\x01', NULL)$$, '23514');
 CALL test.check_causes();

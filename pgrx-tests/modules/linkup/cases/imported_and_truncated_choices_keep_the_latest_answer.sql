@@ -13,6 +13,7 @@ SELECT test.equal(test.contacts_of(802), '', 'no yes is left');
 
 -- Users can be deleted with their choices.
 SELECT test.say(1, 803, 804, true), test.say(1, 804, 803, false);
+SELECT delete_user(test.id(803));
 DELETE FROM users WHERE id = test.id(803);
 SELECT test.equal(count(*), 0, 'answers') FROM linkup_private.latest_answers WHERE test.id(803) IN (chooser_user_id, target_user_id);
 

@@ -1,6 +1,7 @@
 -- modules: linkup
 -- Stripe's events about user 801 arrive in both orders, and she is deleted before, between or after
--- them. Most do not have her customer in their object. The same events about user 802 stay whole.
+-- them. Most do not have her customer in their object. Of the same events about user 802, the two
+-- that name his customer stay whole.
 \ir ../meetings.sql
 SELECT link_stripe_customer(test.id(n), 'cus_' || n) FROM generate_series(801, 802) n;
 CREATE TABLE test.events (place serial, type text, data text);
@@ -30,7 +31,7 @@ BEGIN
                 END LOOP;
                 PERFORM test.equal(string_agg(event_type, ', '), NULL, format('her events, order %s, deletion %s', direction, deletion))
                 FROM stripe_events WHERE payload::text ~ 'secret 801';
-                PERFORM test.equal(count(*), 5, 'his events') FROM stripe_events WHERE payload::text ~ 'secret 802';
+                PERFORM test.equal(count(*), 2, 'his events') FROM stripe_events WHERE payload::text ~ 'secret 802';
                 RAISE SQLSTATE 'UNDO0';
             EXCEPTION WHEN SQLSTATE 'UNDO0' THEN NULL;
             END;
