@@ -174,9 +174,3 @@ pub fn report(
         }
     }
 }
-
-pub fn warn(table: &Table, target: &str, columns: Vec<String>) {
-    for column in columns {
-        pgrx::warning!("{}", describe(table, &column, target));
-    }
-}
