@@ -8,11 +8,13 @@ CREATE TABLE replies (id int PRIMARY KEY, board_id int REFERENCES boards, user_i
 CREATE TABLE plans (id int PRIMARY KEY, owner_type text, owner_id int, body text);
 CREATE TABLE "odd */ notes" (id int PRIMARY KEY, user_id int, checked_by_user_id int, body text);
 CREATE TABLE complaints (id int PRIMARY KEY, accused_id int NOT NULL REFERENCES users, created_by int NOT NULL REFERENCES users, body text);
-CREATE TABLE api_token (key text PRIMARY KEY, user_id int NOT NULL REFERENCES users, body text);
 CREATE TABLE likes (user_id int REFERENCES users, liked_id int REFERENCES users, yes boolean, body text, PRIMARY KEY (user_id, liked_id));
 CREATE TABLE matches (user_id int REFERENCES users, other_id int REFERENCES users, PRIMARY KEY (user_id, other_id), CHECK (user_id < other_id));
 \ir ../logged.sql
 \ir ../lines.sql
+CREATE TABLE api_token (key text PRIMARY KEY, user_id int NOT NULL REFERENCES users, body text);
+SELECT set_option('audit_log', 'accepted', 'public.api_token.key');
+SELECT audit_changes('api_token');
 SELECT create_mutual_choice('likes', '{}', 'user_id', 'liked_id', 'yes', 'matches');
 \set said `PGOPTIONS= psql -qXAt -c "SELECT FROM community_core.declare_people('users'), community_core.declare_people('contacts') c" 2>&1`
 SELECT test.holds(:'said' ~ 'open questions' AND :'said' !~ 'liked_id', :'said');
