@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 -- Tries each column under `functions` on a copy of its table, which has the same defaults and trigger and no other rule.
 CREATE TABLE test.guarded AS
 SELECT t.tgrelid::regclass AS source, argument, a.attname AS name, a.atttypid::regtype AS type

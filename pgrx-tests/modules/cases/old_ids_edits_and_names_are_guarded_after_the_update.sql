@@ -1,4 +1,5 @@
 -- release: 0.11.0
+-- slow
 -- A space was deleted before the update, and member 952 has answered in another. Account 953 never
 -- used a module.
 \set modules founders,forum,spaces

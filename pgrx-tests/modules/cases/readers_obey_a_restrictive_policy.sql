@@ -1,4 +1,5 @@
 -- modules: forum,founders
+-- slow
 INSERT INTO auth.users (id) SELECT test.id(n) FROM generate_series(1, 31) n;
 INSERT INTO forum.community_posts (id, author_id, content, created_at)
 SELECT test.id(n), test.id(n), 'quince', now() - n * interval '1 hour' FROM generate_series(1, 30) n;

@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 -- An ORM saves all columns of a row, changed or not. The server and a member save the rows of every
 -- table in that way, and no table of the module may differ afterwards. The long form has more members.
 \ir ../../support/rows_in_every_table.sql

@@ -1,4 +1,5 @@
 -- modules: linkup,spaces
+-- slow
 -- Staff have written a person's address into the log, in an entry about another object.
 SELECT test.be('service_role');
 SELECT spaces.log_staff_action('read', 'post', test.id(7), details => '{"reason": "4 Elm Road"}'),

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Random tables refer to patrons under various names, with and without foreign keys. Each line
 -- gets a random answer. The primary key of `asked` rejects a second question on a column.
 \ir ../../engines/person/lines.sql

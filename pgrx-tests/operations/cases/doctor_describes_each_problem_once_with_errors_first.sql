@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- doctor() is read in a new database, and after a rollup and auditing are set up. Then an unaudited
 -- table appears, and the triggers of replies are disabled.
 \ir ../report.sql

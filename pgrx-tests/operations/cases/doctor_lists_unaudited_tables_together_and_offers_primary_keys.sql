@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Two audited schemas gain tables. Most have no primary key, and only some of their unique keys can
 -- become one.
 \ir ../report.sql

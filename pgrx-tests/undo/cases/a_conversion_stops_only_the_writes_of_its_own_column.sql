@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../undoing.sql
 CREATE TABLE lamps (id int PRIMARY KEY, name text, price int, updated_at timestamp DEFAULT '2020-01-01') PARTITION BY RANGE (id);
 CREATE TABLE all_lamps PARTITION OF lamps DEFAULT;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Reverts random requests on boards and their topics, which have a foreign key.
 \set key board_id
 \set definition 'int NOT NULL REFERENCES boards ON DELETE CASCADE'

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Reverts random requests on boards whose topics use up all their seats at the end of each transaction.
 \set key board_id
 \set definition 'int NOT NULL REFERENCES boards ON DELETE CASCADE, weight int DEFAULT 2'

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Reverts random requests on boards and their topics, which reference them only by the name of a column.
 \set key board_id
 \set definition 'int NOT NULL'

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Reverts random requests on boards and their topics, which reference them by a type and an id in text.
 \set key owner_id
 \set definition 'text NOT NULL, owner_type text DEFAULT ''Board'''

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Reverts random requests on boards and topics, with a random choice of the application's triggers in each round.
 -- The model: a revert that needs no confirmation restores the earlier data. Warnings are ignored.
 \set key board_id

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The log has an import of 2,000 rows without a primary key. A loop of 40 transactions is reverted, by its context and by a list.
 \ir ../reverting.sql
 CREATE TABLE plants (id int PRIMARY KEY, price int);

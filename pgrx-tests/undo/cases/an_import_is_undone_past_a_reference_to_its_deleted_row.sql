@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- An import in autocommit mode inserts four posts, and points the forum at the latest one after
 -- each. It must be undone whichever of the first three posts were deleted since.
 \ir ../undoing.sql

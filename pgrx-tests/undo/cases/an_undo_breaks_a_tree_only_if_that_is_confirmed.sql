@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Nodes of nested sets and of materialized paths are restored after their trees have changed.
 \ir ../offers.sql
 CREATE TABLE "Pages" (id int PRIMARY KEY, parent_id int, lft int, rgt int, level int);

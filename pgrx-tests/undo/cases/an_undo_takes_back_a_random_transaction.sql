@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Plays random transactions, undoes each, and compares all tables with their state before. Every other one is played again by
 -- undoing the undo, so that the tables move on.
 SET search_path = public, community_core;

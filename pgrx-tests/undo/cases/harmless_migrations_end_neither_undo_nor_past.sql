@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../undoing.sql
 CREATE TABLE albums (id int PRIMARY KEY, price numeric(6, 2), data json, plays int, tags varchar(5)[], at timestamp(3)) PARTITION BY LIST (id);
 CREATE TABLE one PARTITION OF albums FOR VALUES IN (1);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A script clears the phone numbers of three members. One of the four calls restores them in a second session, while a random member
 -- is anonymized and erased. The call is repeated if it fails. The model: her number is gone for good, and the others are back.
 \ir ../reverting.sql

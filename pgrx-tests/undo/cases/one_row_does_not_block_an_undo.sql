@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../undoing.sql
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE posts (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users ON DELETE CASCADE, body text);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../undoing.sql
 CREATE TABLE pages (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, title text, body text, price numeric(6, 2), due timestamptz,
                     password varchar(20) NOT NULL, loud text GENERATED ALWAYS AS (upper(title)) STORED, notes int NOT NULL,

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Imports or deletes a random hierarchy in two transactions, changes some rows, and reverts the
 -- request. The model follows `parent` from the changed rows.
 \ir ../reverting.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../undoing.sql
 -- Each round makes a mistake, lets an ORM save another column, and migrates. Then it undoes the mistake, and restores a random
 -- version. The table `model` gets all but the mistake, and `versions` has a copy of each written row. Both get each migration.

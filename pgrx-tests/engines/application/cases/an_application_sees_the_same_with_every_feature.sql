@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- An application's role runs the same statements in a plain schema and in one with every feature.
 -- docs/details/applications.md lists the differences that remain.
 CREATE SCHEMA plain AUTHORIZATION pg_database_owner;

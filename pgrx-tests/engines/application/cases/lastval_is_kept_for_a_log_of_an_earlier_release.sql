@@ -1,4 +1,5 @@
 -- release: 0.12.0
+-- slow
 -- A table is audited before the update, when the spare sequence does not exist yet.
 CREATE TABLE public.guests (id int GENERATED ALWAYS AS IDENTITY (START 70) PRIMARY KEY);
 SELECT count(*) FROM community_core.audit_tables('{guests}', 'public');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 CREATE TABLE t (id int PRIMARY KEY);
 SELECT audit_changes('t');

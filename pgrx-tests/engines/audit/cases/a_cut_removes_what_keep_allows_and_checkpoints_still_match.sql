@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 CREATE TABLE log (id int PRIMARY KEY, topic text, person uuid);
 INSERT INTO log VALUES (0, 'a', NULL);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The audited, partitioned table seats loses its composite primary key, is updated and gets the key
 -- back. Later one key column is dropped, and the other becomes nullable.
 SET search_path = public, community_core;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 CREATE TABLE log (id int PRIMARY KEY, team text, created_at timestamptz DEFAULT now());
 SELECT create_audit_log('log', '{team}');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 CREATE TABLE prices (id int PRIMARY KEY, amount numeric, label varchar(10), secret text) PARTITION BY RANGE (id);
 CREATE TABLE low PARTITION OF prices FOR VALUES FROM (0) TO (10);

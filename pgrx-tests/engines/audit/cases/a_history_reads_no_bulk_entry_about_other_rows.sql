@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 CREATE TABLE parcels (id uuid PRIMARY KEY, grams int);
 INSERT INTO parcels SELECT md5(n::text)::uuid, n FROM generate_series(1, 50001) n;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../../../support/hints.sql
 SET search_path = public, community_core;
 CREATE TABLE people (id int PRIMARY KEY, name text);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- With minimal work_mem, transactions insert batches of 2,100 entries into a log. Some batches and
 -- one of two erasures are rolled back before the final commit.
 SET search_path = public, community_core;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 CREATE TABLE logins (id int PRIMARY KEY, seed text, pin text, answer text, motto text, visits int NOT NULL DEFAULT 0);
 CREATE TABLE visits (id int PRIMARY KEY, login int REFERENCES logins, address text);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 CREATE TABLE visits (day date, id int, PRIMARY KEY (day, id)) PARTITION BY RANGE (day);
 CREATE SCHEMA archive;

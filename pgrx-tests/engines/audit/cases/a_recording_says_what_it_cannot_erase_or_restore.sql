@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \setenv PGOPTIONS '-c search_path=public,community_core -c client_min_messages=warning'
 SET search_path = public, community_core;
 -- accounts gets its primary key too late to be erasable.

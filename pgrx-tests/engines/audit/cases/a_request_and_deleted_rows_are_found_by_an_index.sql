@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 SET community_core.side_schema = 'Odd side';
 CREATE TABLE parcels (id int PRIMARY KEY, grams int);

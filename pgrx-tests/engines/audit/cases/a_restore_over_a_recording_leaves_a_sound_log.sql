@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 \set schema 'CREATE TABLE accounts (id int PRIMARY KEY); CREATE TABLE zones (id int PRIMARY KEY); SELECT audit_changes(''accounts''), audit_changes(''zones'')'
 :schema;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../warnings.sql
 CREATE DOMAIN blob AS bytea;
 CREATE TABLE logins (id int PRIMARY KEY, PasswordHash text, ResetToken varchar(40), ApiTokenHash blob, ClientSecret text, SecretKey text,

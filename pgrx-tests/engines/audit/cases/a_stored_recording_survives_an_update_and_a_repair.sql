@@ -1,4 +1,5 @@
 -- release: 0.13.0
+-- slow
 -- The triggers below are those that 0.13.0 gave a lone partition: not erasable, and with a logged password. Its log
 -- rounds times, and has an erasable column that feeds a generated one.
 SET search_path = public, community_core;

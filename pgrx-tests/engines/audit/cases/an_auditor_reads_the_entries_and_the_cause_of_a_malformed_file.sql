@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 CREATE TABLE log (id int PRIMARY KEY, person uuid, amount numeric, tags text[], day date, note text);
 SELECT create_audit_log('log', erasable => '{person}');

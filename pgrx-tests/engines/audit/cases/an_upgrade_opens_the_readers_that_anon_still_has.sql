@@ -1,4 +1,5 @@
 -- release: 0.5.0
+-- slow
 REVOKE EXECUTE ON FUNCTION community_core.undo_transaction FROM anon;
 GRANT EXECUTE ON FUNCTION community_core.audit_history TO pg_monitor;
 GRANT USAGE ON SCHEMA community_core TO pg_monitor;

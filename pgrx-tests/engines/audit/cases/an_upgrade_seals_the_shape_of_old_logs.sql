@@ -1,4 +1,5 @@
 -- release: 0.2.0
+-- slow
 SET search_path = public, community_core;
 ALTER TABLE shop.history ALTER channel DROP DEFAULT;
 SELECT audit_changes('shop.customers', 'shop.history', exclude => '{password_hash}');

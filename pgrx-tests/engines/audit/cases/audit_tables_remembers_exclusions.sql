@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../warnings.sql
 CREATE FUNCTION excluded(name text) RETURNS text[] RETURN (SELECT excluded FROM audit_tables(ARRAY[name]));
 CREATE TABLE patients (id int PRIMARY KEY, name text, diagnosis text, blood text);

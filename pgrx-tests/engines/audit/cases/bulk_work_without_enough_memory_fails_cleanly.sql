@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A backend caps its own memory, and then writes, undoes and erases many entries. A failed allocation in Rust would
 -- end the session.
 CREATE TABLE prices (id int PRIMARY KEY, cents int);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../../ddl/session.sql
 SELECT current_database() || '_sealer' AS owner \gset
 CREATE ROLE :"owner";

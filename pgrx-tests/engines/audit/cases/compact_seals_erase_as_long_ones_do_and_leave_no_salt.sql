@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Two logs get the same random entries and erasures. The model has long seals, and the other log switches between both forms.
 SET search_path = public, community_core;
 CREATE TABLE mixed (id int PRIMARY KEY, actor_id uuid, context text, reviewer uuid, "the ""Note"" ä" text, new_data jsonb);

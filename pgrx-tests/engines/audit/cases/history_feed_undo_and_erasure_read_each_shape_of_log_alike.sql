@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET TimeZone = 'Asia/Tokyo';
 \set shape by_clock
 \set columns 'id serial PRIMARY KEY, at timestamptz DEFAULT clock_timestamp(), record_id int, actor_id uuid'

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 CREATE TABLE members (team int, person text, rank text, PRIMARY KEY (team, person));
 ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO authenticated;

@@ -1,3 +1,4 @@
 -- modules: none
+-- slow
 \set record changes
 \ir ../nested_writes.sql

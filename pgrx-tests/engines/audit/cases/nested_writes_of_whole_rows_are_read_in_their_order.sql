@@ -1,3 +1,4 @@
 -- modules: none
+-- slow
 \set record rows
 \ir ../nested_writes.sql

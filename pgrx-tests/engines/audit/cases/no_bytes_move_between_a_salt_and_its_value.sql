@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 CREATE TABLE log (id int PRIMARY KEY, person uuid, verdict text, data jsonb);
 SELECT create_audit_log('log', erasable => '{person,verdict,data.owner}');

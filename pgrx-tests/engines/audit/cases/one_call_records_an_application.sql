@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SELECT current_database() || '_owner' AS owner \gset
 CREATE ROLE :"owner";
 ALTER DATABASE :"DBNAME" OWNER TO :"owner";

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 CREATE TABLE log (id int PRIMARY KEY, person uuid);
 INSERT INTO log SELECT generate_series(1, 45);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- An audited table has columns whose names contain pass, pw or nonce. Only some may be secrets.
 \ir ../warnings.sql
 CREATE DOMAIN code AS text;

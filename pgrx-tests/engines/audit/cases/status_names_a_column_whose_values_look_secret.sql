@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../warnings.sql
 CREATE TABLE "Sites" (id int PRIMARY KEY, mail jsonb, "a,*/'b" text, pem text, pass text, theme jsonb, title text);
 CREATE TABLE hooks (id int PRIMARY KEY, config text) PARTITION BY RANGE (id);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../warnings.sql
 CREATE SCHEMA chosen CREATE TABLE one (id int PRIMARY KEY) CREATE TABLE other (id int PRIMARY KEY);
 CREATE TABLE talks (id int PRIMARY KEY);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SELECT current_database() || '_group' AS "group", current_database() || '_member' AS member, current_database() || '_backup' AS backup \gset
 CREATE ROLE :"backup" BYPASSRLS;
 CREATE ROLE :"group" BYPASSRLS;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../warnings.sql
 -- Random migrations replace an excluded column. Its copy is excluded only if the name reveals it.
 -- The model searches the log for its value.

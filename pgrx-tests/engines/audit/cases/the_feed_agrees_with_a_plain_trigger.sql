@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Random writes go to a table under "rows" and one under "changes". A PL/pgSQL trigger keeps the model.
 SET search_path = public, community_core;
 CREATE TABLE whole (id int PRIMARY KEY, plan text, extra jsonb);

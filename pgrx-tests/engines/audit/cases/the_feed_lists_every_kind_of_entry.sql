@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 CREATE TABLE pairs (a int, b text, n int, PRIMARY KEY (a, b)) PARTITION BY RANGE (a);
 CREATE TABLE pairs_all PARTITION OF pairs DEFAULT;

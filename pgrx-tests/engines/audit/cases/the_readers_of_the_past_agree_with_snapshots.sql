@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Random transactions and migrations. The model keeps a copy of the table after each commit, with the numbers of its columns.
 SET search_path = public, community_core;
 SET client_min_messages = error;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 CREATE DOMAIN prose AS text;
 CREATE TYPE page AS (number int, body text);

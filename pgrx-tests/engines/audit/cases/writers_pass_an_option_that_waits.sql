@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 \ir ../../ddl/session.sql
 CREATE TABLE imports (id serial PRIMARY KEY);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../salaries.sql
 SET community_core.side_schema = 'side';
 SELECT publish();

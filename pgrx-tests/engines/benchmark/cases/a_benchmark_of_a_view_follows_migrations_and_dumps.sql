@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A view reads the consents through the profile and an inner view. Its views, tables and columns are then changed.
 \ir ../../../support/race.sql
 \ir ../shop.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Migrations replace or drop the consent column or the table of the bracket view "ranges".
 \ir ../brackets.sql
 SELECT brackets();

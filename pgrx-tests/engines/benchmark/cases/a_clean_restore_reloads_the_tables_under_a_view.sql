@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A view joins the teams along a foreign key, and the consents through a unique key. pg_restore --clean drops both keys.
 \ir ../shop.sql
 SELECT define($$SELECT u.id, salary AS amount, EXISTS (SELECT FROM consents WHERE profile_id = p.id) AS agrees, t.name AS place

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Migrations move a benchmark to another id column of the same table: first to copies, and then to other numbers.
 \ir ../salaries.sql
 SET client_min_messages = error;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../../ddl/session.sql
 \ir ../staff.sql
 SELECT test.fails($$CALL define('flags', NULL)$$, '22023', 'reads no table');

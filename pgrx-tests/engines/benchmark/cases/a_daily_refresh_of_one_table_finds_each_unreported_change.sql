@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Changes that could cancel in a checksum are made with the triggers off, beside random changes that
 -- the triggers report. A full refresh must store what a plain query finds.
 \ir ../clock.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A migration under REPEATABLE READ makes a benchmark read a consent that another session withdraws after its snapshot.
 \ir ../../../support/race.sql
 \ir ../shop.sql

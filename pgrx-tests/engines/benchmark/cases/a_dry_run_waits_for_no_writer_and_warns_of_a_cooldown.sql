@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../../ddl/session.sql
 \ir ../salaries.sql
 SELECT publish();

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- One call creates and fills a benchmark that is large enough for its indexes to be built after the
 -- rows. The values include halves, such as 12.5, which the build must round as the source does.
 CREATE EXTENSION amcheck SCHEMA test;

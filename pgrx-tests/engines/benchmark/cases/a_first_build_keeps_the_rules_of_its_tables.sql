@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../community.sql
 SELECT setseed(0.5);
 SELECT arrive(n, round(100 * random()::numeric, 1), CASE WHEN n > 3 THEN 'étage "' || n % 2 ELSE 'rare' END) FROM generate_series(1, 2503) AS n;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- No trigger watches the answers of 200 people, which change at random. Each full refresh must store
 -- what a plain query finds, with and without series, and must not even lock an unchanged person.
 SET client_min_messages = error;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A policy shows members only their own row. Benchmarks of a table, a view and a query exist when all tables are granted to them.
 \ir ../salaries.sql
 ALTER TABLE users ADD bonus integer DEFAULT 1, ADD rent integer DEFAULT 2, ENABLE ROW LEVEL SECURITY;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 CREATE FUNCTION outcome(people integer, team text) RETURNS text LANGUAGE plpgsql AS $$
 BEGIN
     PERFORM count(*) FROM community_core.benchmark_once(

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../clock.sql
 \ir ../survey.sql
 CALL define('question', '{question}');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A consent view selects the latest answers of 300 members with row_number(). The planner expects one row from it.
 -- A function counts the rows that the window returns.
 CREATE TABLE members (id integer PRIMARY KEY, wage integer) WITH (autovacuum_enabled = off);

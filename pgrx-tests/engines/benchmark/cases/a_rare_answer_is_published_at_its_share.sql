@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../clock.sql
 \ir ../community.sql
 CALL define(maximum => 1);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The reader knows who answered last, and notes each team that appears or vanishes then. The two worlds differ only in
 -- that last answer, so they must show the same teams.
 \ir ../clock.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The call is repeated with another value, first with blocks and then with the option brackets.
 \ir ../salaries.sql
 \set run 'psql -qX -o /dev/null 2>&1 -c "SET client_min_messages = notice" -c'

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The model counts a group's consenting people in the source. With band = 1, contributors is exact.
 \ir ../clock.sql
 \ir ../community.sql

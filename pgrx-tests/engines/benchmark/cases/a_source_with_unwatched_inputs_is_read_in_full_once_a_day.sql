@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../clock.sql
 CREATE TABLE teams (id integer PRIMARY KEY, site text);
 CREATE TABLE scores (id integer PRIMARY KEY, score integer, team integer, at timestamptz DEFAULT now()) PARTITION BY HASH (id);

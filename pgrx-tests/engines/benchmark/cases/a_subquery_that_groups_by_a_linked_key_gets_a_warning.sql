@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Views compute each order's total from its items, or find each profile's consent.
 \ir ../shop.sql
 \set run 'psql -qX -o /dev/null 2>&1 -c "SET ROLE shop_owner" -c'

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Each unsafe part of a view is refused, with a message that names its table. Safe views get triggers on exactly their tied columns.
 \ir ../shop.sql
 \ir ../view_parts.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Sixty people consent, but an outlier, equal values or a cooldown keeps their benchmark empty.
 \ir ../clock.sql
 \ir ../salaries.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../staff.sql
 SELECT test.fails($$CALL define('staff')$$, '42703', 'needs the columns user_id, category and enabled');
 SELECT test.fails($$SELECT community_core.create_benchmark('figures', 'staff', consent => 'consents')$$, '42601', '"source" must be a query');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The ids of an import are buffered until the commit. The backend caps its own memory, with 20 MB to spare.
 CREATE TABLE users (id text PRIMARY KEY, salary integer, shares boolean);
 SELECT community_core.benchmark_table('pay', 'users', 'id', 'salary', 'shares');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Consents reference the profile, and a ban concerns two users. Profile 7 belongs to user 34, and user 7 keeps consenting.
 \ir ../shop.sql
 \ir ../../../undo/offers.sql

@@ -1,4 +1,5 @@
 -- release: 0.5.0
+-- slow
 \set modules founders
 \ir ../../../support/only_modules.sql
 CREATE VIEW published AS SELECT max(published) AS people FROM community_core.benchmark_coverage('shop.by_team');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Forty users are published by users.id. The ids of their profiles are the same numbers in another order.
 \ir ../shop.sql
 \ir ../clock.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- In communities of three sizes, with and without churn, the groups must keep blocks whose averages are
 -- close to the truth, even where the margin of error would hide them.
 -- The results are means over months 10 to 18, and in the long form over three seeds.

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../clock.sql
 CREATE TABLE answers (person integer, question integer, stars integer, at timestamptz);
 CREATE TABLE consents AS SELECT n AS user_id, 'benchmarks' AS category, true AS enabled FROM generate_series(1, 10) AS n;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON TABLES TO PUBLIC, anon, authenticated;
 SELECT community_core.install_module('founders', 'public');
 SELECT test.equal(has_table_privilege('anon', 'irs_by_group', 'SELECT'), false);

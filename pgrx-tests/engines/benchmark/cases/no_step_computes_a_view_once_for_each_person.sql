@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Views of 600 members have a subquery that PostgreSQL computes for everybody, and a consent that it expects in few rows.
 -- A function counts the rows that the subquery reads.
 CREATE TABLE members (id integer PRIMARY KEY, town text, wage integer, settings jsonb);

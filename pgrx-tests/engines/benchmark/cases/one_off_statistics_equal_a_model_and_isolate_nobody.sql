@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET jit = off;
 -- A cell is the people of the same candidates, and a block those of the same published groups.
 CREATE TABLE people (subject integer, value integer, own jsonb, cell text DEFAULT '', block text DEFAULT '');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../clock.sql
 \ir ../community.sql
 CALL form_block(1);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Views as applications write them, each with the writes that end the participation of member 7.
 \set id_type integer
 \ir ../club.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Assembles views from random parts, and writes to all their tables from two sessions. The view itself is the model.
 \ir ../../../support/race.sql
 \ir ../shop.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Each way to store a consent has its statements about the person $1. The model knows only which of them ran.
 SET synchronous_commit = off;
 SET jit = off;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Two significant digits round birth years to 1900 or 2000, in continuous and one-off statistics.
 \ir ../clock.sql
 \ir ../salaries.sql

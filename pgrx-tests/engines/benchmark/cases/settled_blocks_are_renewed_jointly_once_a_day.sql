@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../clock.sql
 \ir ../community.sql
 SELECT test.show_rough_rows('figures');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \setenv SEEDS 1
 \setenv RUNS 9/1
 \set measure '"$TESTS/../scripts/measure-benchmark" /dev/stdin pay "city, town" 2>&1 || true'

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../clock.sql
 \ir ../former_survey.sql
 SELECT test.equal(count(*), 3 * 6 * 5, 'four teams and the total'), test.equal(max(round), 6) FROM trend;

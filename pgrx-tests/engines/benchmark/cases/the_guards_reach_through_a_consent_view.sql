@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../../ddl/session.sql
 CREATE TABLE users AS SELECT n AS id, 100 + 10 * n AS salary, true AS shares, true AS shares_new FROM generate_series(1, 5) n;
 CREATE FUNCTION is_member(person int) RETURNS boolean STABLE LANGUAGE plpgsql AS 'BEGIN RETURN person IN (SELECT id FROM users); END';

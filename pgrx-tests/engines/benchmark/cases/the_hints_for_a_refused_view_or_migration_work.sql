@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Each refusal is followed by the change that its hint describes.
 \ir ../../../support/race.sql
 \ir ../shop.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- People answer two questions several times, and consent, refuse or do both. After each round of
 -- random writes, each series must equal a bracket view of a table with the latest valid answers.
 SET client_min_messages = error;

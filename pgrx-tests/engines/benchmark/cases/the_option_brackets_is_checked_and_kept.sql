@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The benchmark "figures" gets brackets before its first refresh. Its source later fails for one person.
 \ir ../community.sql
 SELECT arrive(n, n * 37 % 100, 'stage ' || n % 2) FROM generate_series(1, 40) AS n;

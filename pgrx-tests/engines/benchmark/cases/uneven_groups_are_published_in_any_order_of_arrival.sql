@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../arrivals.sql
 \ir ../skewed.sql
 CALL define(4);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- One view with a direct and a linked consent runs over ids of three more types.
 SELECT $$SELECT m.member_id, (SELECT sum(price) FROM orders o JOIN lines USING (order_id) WHERE o.member_id = m.member_id),
                 EXISTS (SELECT FROM consenting_profiles p WHERE p.member_id = m.member_id) AND member_id NOT IN (TABLE opt_outs), 1

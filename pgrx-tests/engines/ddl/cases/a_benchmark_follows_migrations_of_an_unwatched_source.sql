@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 \ir ../session.sql
 CREATE TYPE team AS ENUM ('a', 'b', 'c');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 CREATE TABLE members (id bigint PRIMARY KEY, is_admin boolean DEFAULT false, email text, secret text, score int DEFAULT 0, note text);
 CREATE TABLE letters (sender_id bigint REFERENCES members, address text);
 SELECT community_core.protect_columns('members', server => '{is_admin,score}');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 CREATE TABLE visit (id int PRIMARY KEY, at timestamptz);
 SELECT community_core.audit_changes('visit'), community_core.create_retention_policy('visit', 'at', '1 day', 'delete');
 CREATE VIEW named AS SELECT string_agg(detail, '; ' ORDER BY detail) AS problems FROM community_core.status() WHERE check_name = 'attachment';

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 CREATE VIEW warning AS SELECT * FROM status() WHERE level <> 'ok' AND check_name = 'rule_lost';
 CREATE TABLE users (id int PRIMARY KEY);

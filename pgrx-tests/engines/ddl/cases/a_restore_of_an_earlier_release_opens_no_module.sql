@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SELECT $$
 exec 2>&1
 for release in $$ || test.short_or_long('0.2.0', '0.2.0 0.3.0') || $$; do

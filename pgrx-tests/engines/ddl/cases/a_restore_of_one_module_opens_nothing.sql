@@ -1,4 +1,5 @@
 -- modules: tenancy
+-- slow
 GRANT SELECT ON tenancy.customers TO anon;
 REVOKE DELETE ON tenancy.revenue FROM authenticated;
 \ir ../restore_under_defaults.sql

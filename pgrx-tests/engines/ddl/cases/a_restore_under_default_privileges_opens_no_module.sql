@@ -1,4 +1,5 @@
 -- modules: forum
+-- slow
 SELECT community_core.install_module('founders', 'public');
 \ir ../../../support/all_modules_if_long.sql
 GRANT UPDATE ON cohorts TO anon;

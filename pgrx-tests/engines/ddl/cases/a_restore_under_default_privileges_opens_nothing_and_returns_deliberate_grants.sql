@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 CREATE SCHEMA app;
 ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO anon, authenticated, service_role;
 SET search_path = app, community_core;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../../../support/hints.sql
 CREATE VIEW lost AS SELECT object, detail, hint FROM community_core.status() WHERE check_name = 'rule_lost';
 CREATE TABLE posts (id int PRIMARY KEY, pictures int NOT NULL DEFAULT 0);

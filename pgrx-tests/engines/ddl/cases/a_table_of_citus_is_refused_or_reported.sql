@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Imitates the catalog of Citus. As there, a shard has the name of its table followed by a number.
 \ir ../session.sql
 SET search_path = public, community_core;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 CREATE SCHEMA app;
 SET search_path = app, community_core;
 CREATE TABLE visit (id int PRIMARY KEY, at timestamptz);

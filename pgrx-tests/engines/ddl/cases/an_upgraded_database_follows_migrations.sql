@@ -1,4 +1,5 @@
 -- release: 0.2.0
+-- slow
 \set modules spaces
 \ir ../../../support/fewer_modules.sql
 \ir ../blog.sql

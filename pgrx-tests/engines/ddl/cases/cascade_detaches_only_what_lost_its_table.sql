@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../session.sql
 \ir ../blog.sql
 CREATE TABLE topic (LIKE post INCLUDING ALL);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../session.sql
 \ir ../engines.sql
 \ir ../migrations.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../session.sql
 \ir ../engines.sql
 SELECT test.prepare(e, false), test.commits(format('ALTER SCHEMA app RENAME TO %I', 'of_' || name)) FROM test.engine e;

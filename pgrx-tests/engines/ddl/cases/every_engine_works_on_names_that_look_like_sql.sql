@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Each name holds quotes, a semicolon, a percent sign, dollar quotes, and holes of the extension's templates.
 SELECT 's' || odd AS schema, 'p' || odd AS people, 'i' || odd AS item, 'k' || odd AS id, 'w' || odd AS who, 'm' || odd AS whom,
        'v' || odd AS amount, 'n' || odd AS note, 'y' || odd AS yes, 't' || odd AS made, 'f' || odd AS figures, 'x' || odd AS matches

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 CREATE TABLE choices (event int NOT NULL, chooser int NOT NULL, target int NOT NULL, yes boolean, UNIQUE (event, chooser, target));
 CREATE TABLE contacts (event int CHECK (event > 0), a int CHECK (a > 0), b int, UNIQUE (event, a, b), CONSTRAINT ordered CHECK (a < b));
 SELECT community_core.create_mutual_choice('choices', '{event}', 'chooser', 'target', 'yes', 'contacts');

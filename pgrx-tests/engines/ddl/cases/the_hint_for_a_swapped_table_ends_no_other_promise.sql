@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../../../support/hints.sql
 SET search_path = public, community_core;
 CREATE VIEW lost AS SELECT object, detail, hint FROM status() WHERE check_name = 'rule_lost';

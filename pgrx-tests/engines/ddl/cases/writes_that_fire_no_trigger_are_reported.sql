@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Features are set up on a table with an inheritance child, and on one with a foreign partition.
 SET search_path = public, community_core;
 CREATE VIEW bypassed AS SELECT * FROM status() WHERE check_name = 'attachment';

@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 INSERT INTO auth.users (id, email) SELECT test.id(n), 'p' || n || '@example.org' FROM generate_series(1, 3) n;
 CREATE TABLE test.huge AS SELECT repeat(repeat('a', 10000), 10000) AS value;
 GRANT SELECT ON test.huge TO authenticated;

@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 INSERT INTO auth.users (id, email) SELECT test.id(n), 'p' || n || '@example.org' FROM generate_series(1, 3) n;
 CREATE TABLE test.texts (number serial, words text);
 INSERT INTO test.texts (words) VALUES (E'Cafe\u0301 in der Straße'), ('阳台上怎么种番茄'), ('東京でラーメンを食べた'), ('서울에서 만나요'),

@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 CREATE TEMP VIEW writable AS
 SELECT c.oid::regclass AS relation, a.attname::text, a.attnum, t.typlen = -1 OR t.typname ~ '^(float|date|timestamp)' AS is_free
 FROM community_state.module m JOIN pg_class c ON c.relnamespace = m.schema::regnamespace AND c.relkind = 'r'

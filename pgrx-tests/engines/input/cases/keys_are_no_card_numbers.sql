@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SELECT test.equal(min(key), NULL)
 FROM generate_series(1, 10000) AS n, LATERAL (SELECT timestamp '2026-01-01' + n * interval '7919.123 seconds') AS t (at),
      unnest(ARRAY['refund-' || 1798000000000 + n * 997, n || '-' || 1798000000000 + n, (1798000000000000 + n)::text,

@@ -1,4 +1,5 @@
 -- release: 0.2.0
+-- slow
 \set modules founders,forum,spaces
 \ir ../../../support/only_modules.sql
 INSERT INTO auth.users (id, email) VALUES (test.id(901), 'old@example.org');

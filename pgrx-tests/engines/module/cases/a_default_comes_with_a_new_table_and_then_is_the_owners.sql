@@ -1,4 +1,5 @@
 -- modules: tenancy
+-- slow
 CREATE VIEW period AS SELECT string_agg(keep, ', ') AS keep FROM community_core.retention_policies();
 SELECT test.equal(keep, '90 days') FROM period;
 

@@ -1,4 +1,5 @@
 -- modules: spaces:spaces
+-- slow
 -- Members already use the first part of spaces. A later part adopts a table with a row and an own column.
 SET client_min_messages = error;
 INSERT INTO auth.users (id) VALUES (test.id(1)), (test.id(2));

@@ -1,4 +1,5 @@
 -- modules: forum
+-- slow
 -- The release brings row security to four tables. Short transactions overlap on each, so they are never all free.
 CREATE TABLE test.busy AS SELECT unnest('{community_posts,community_post_likes,community_post_replies,community_resources}'::text[]) AS name;
 SELECT format('ALTER TABLE forum.%I DISABLE ROW LEVEL SECURITY', name) FROM test.busy \gexec

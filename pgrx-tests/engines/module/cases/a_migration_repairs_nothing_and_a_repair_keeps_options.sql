@@ -1,4 +1,5 @@
 -- modules: forum
+-- slow
 REVOKE EXECUTE ON FUNCTION forum.start_goal FROM authenticated;
 DROP POLICY community_posts_insert_own ON forum.community_posts;
 DROP TABLE forum.last_visits CASCADE;

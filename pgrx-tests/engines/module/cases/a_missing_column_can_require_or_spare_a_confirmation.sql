@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Spaces without visibility would all become public. Profiles without organization_id make nobody a member.
 SET client_min_messages = error;
 SELECT community_core.install_module('identity');

@@ -1,4 +1,5 @@
 -- Tenancy computes last_purchase_date from the sales, so the installation replaces an imported date.
+-- slow
 -- A total of 0.00 is no loss, and is not announced.
 \ir ../ordinary_owner.sql
 CREATE TABLE customers (id uuid PRIMARY KEY, last_purchase_date timestamptz, total_revenue numeric(12, 2));

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 CREATE SCHEMA forum;
 CREATE TABLE forum.profiles (id uuid NOT NULL);
 CREATE UNIQUE INDEX profiles_pkey ON forum.profiles (id);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET client_min_messages = error;
 CREATE SCHEMA app;
 CREATE TABLE app.audit_logs_seal (x int CONSTRAINT organizations_pkey UNIQUE);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 CREATE SCHEMA app;
 CREATE TABLE app.community_posts (id uuid PRIMARY KEY, likes_count integer GENERATED ALWAYS AS (0) STORED, replies_count integer DEFAULT 1);
 CREATE TABLE app.old_posts () INHERITS (app.community_posts);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SELECT test.holds(count(*) FILTER (WHERE kind = 'table') > 5 AND every(effect = 'add')) FROM community_core.plan_module('tenancy');
 SELECT test.equal(to_regnamespace('auth'), NULL, 'a plan changes nothing');
 SELECT community_core.install_module('identity');

@@ -1,4 +1,5 @@
 -- release: 0.2.0
+-- slow
 \set modules founders
 \ir ../../../support/fewer_modules.sql
 -- The stored database comes from a dump, so no side table is bound to its table.

@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 -- The lock of VACUUM and ANALYZE conflicts with all that the lock of a writer conflicts with.
 BEGIN;
 SELECT format('LOCK TABLE %I.%I IN SHARE UPDATE EXCLUSIVE MODE', schemaname, tablename) FROM pg_tables

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET client_min_messages = error;
 SELECT community_core.install_module('identity');
 CREATE TABLE linkups (id uuid PRIMARY KEY, wave integer);

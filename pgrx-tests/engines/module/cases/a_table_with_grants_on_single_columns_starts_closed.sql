@@ -1,4 +1,5 @@
 -- Members may use only some columns of a table that has no column of the application's own. The
+-- slow
 -- module's grant on the whole table waits for the option module_access.
 \ir ../ordinary_owner.sql
 CREATE SCHEMA board;

@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 \ir ../access.sql
 SET client_min_messages = error;
 CREATE TABLE test.tables AS SELECT schema, test.add_own_columns(schema) AS name FROM community_core.modules() WHERE schema <> 'auth';

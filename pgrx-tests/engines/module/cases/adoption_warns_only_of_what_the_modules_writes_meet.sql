@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET client_min_messages = error;
 CREATE TABLE profiles (id uuid PRIMARY KEY);
 CREATE TABLE courses (id uuid PRIMARY KEY, title text NOT NULL);

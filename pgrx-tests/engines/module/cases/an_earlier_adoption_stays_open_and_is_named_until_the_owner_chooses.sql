@@ -1,4 +1,5 @@
 -- release: 0.5.0
+-- slow
 -- The registry as 0.5.0 left it after adopting two tables, each with a column of its own.
 ALTER TABLE forum.community_posts ADD author_ip inet;
 ALTER TABLE tenancy.customers ADD margin numeric;

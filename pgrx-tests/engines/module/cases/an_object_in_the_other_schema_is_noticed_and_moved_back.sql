@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 ALTER FUNCTION spaces.is_staff() SET SCHEMA spaces_private;
 SELECT test.equal(string_agg(name || ' ' || difference, ', '), 'is_staff() missing') FROM community_core.verify_module('spaces');
 ALTER TABLE spaces_private.webhook_secrets SET SCHEMA spaces;

@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 -- Gives every table a column for each argument and variable of its module's functions. PL/pgSQL is checked where the server
 -- has plpgsql_check. If this fails, qualify the name: function.argument, label.variable or table.column.
 SET community_core.follow_ddl = off;

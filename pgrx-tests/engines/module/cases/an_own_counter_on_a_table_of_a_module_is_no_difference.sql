@@ -1,4 +1,5 @@
 -- modules: forum
+-- slow
 CREATE TABLE bookmarks (post_id uuid REFERENCES forum.community_posts);
 ALTER TABLE forum.community_posts ADD bookmarks int NOT NULL DEFAULT 0, ADD questions int NOT NULL DEFAULT 0;
 SELECT community_core.create_counter('bookmarks', 'post_id', 'forum.community_posts', 'bookmarks');

@@ -1,4 +1,5 @@
 -- modules: founders
+-- slow
 -- founders.communities has 6,000 rows, and is made to look as if an earlier release lacked an index
 -- and a constraint. The module is upgraded, and its catch-up steps run.
 INSERT INTO founders.communities SELECT FROM generate_series(1, 6000);

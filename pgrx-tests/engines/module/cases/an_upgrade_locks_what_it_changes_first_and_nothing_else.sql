@@ -1,4 +1,5 @@
 -- modules: founders, tenancy
+-- slow
 \ir ../../../support/late_locks.sql
 CREATE EXTENSION dblink;
 SELECT dblink_connect('request', format('host=%s port=%s dbname=%s user=%s', :'HOST', :'PORT', :'DBNAME', :'USER'));

@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 \ir ../access.sql
 CREATE VIEW test.named AS SELECT * FROM community_core.status() WHERE check_name = 'module_access';
 SELECT test.equal(count(*), 0) FROM test.named;

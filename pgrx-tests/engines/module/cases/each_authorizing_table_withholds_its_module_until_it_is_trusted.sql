@@ -1,4 +1,5 @@
 -- modules: founders
+-- slow
 -- Every table has rows. One authorizing table at a time gets an own column and is adopted. The short form tries one table.
 \ir ../../../support/all_modules_if_long.sql
 \ir ../../../support/rows_in_every_table.sql

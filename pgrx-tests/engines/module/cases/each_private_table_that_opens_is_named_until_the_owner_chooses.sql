@@ -1,4 +1,5 @@
 -- modules: founders,forum,tenancy
+-- slow
 \ir ../../../support/all_modules_if_long.sql
 \ir ../access.sql
 SET client_min_messages = error;

@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 -- A module ignores the application's own columns in an adopted table, such as revoked_at. So each
 -- table whose rows it relies on must either need a confirmation, or have a reason in reasons.sql.
 \ir ../authorizing.sql

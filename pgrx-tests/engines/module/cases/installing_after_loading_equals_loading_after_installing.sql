@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 SET client_min_messages = error;
 -- Each table that an INSERT fills through a trigger is derived at an adoption, or has a reason here.
 CREATE TABLE test.filled (reason text, names text[]);

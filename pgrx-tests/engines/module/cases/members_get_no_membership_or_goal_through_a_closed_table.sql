@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Three modules adopt a table that has the application's own column is_paid.
 \ir ../writers.sql
 SET client_min_messages = error;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The owner drops a column of the forum that has a comment, and then opens an adopted table.
 SELECT community_core.install_module('identity');
 CREATE TABLE community_posts (id uuid PRIMARY KEY, internal_note text);

@@ -1,4 +1,5 @@
 -- modules: founders
+-- slow
 -- Each table of reasons.sql is adopted with rows that the application has withdrawn in a column of its own.
 -- Nobody reads, writes or is sent more than if these rows had been deleted. The short form tries founders.
 \ir ../../../support/all_modules_if_long.sql

@@ -1,4 +1,5 @@
 -- modules: founders, tenancy
+-- slow
 -- Roles belong to the whole server, so this one is rolled back.
 BEGIN;
 CREATE ROLE case_heir;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The owner is no superuser, and forced row-level security hides all rows of consent_preferences from that role.
 \ir ../../../support/race.sql
 SET client_min_messages = error;

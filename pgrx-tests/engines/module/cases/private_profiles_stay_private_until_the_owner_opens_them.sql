@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Roles belong to the whole server, so this one is rolled back.
 BEGIN;
 SET client_min_messages = error;

@@ -1,4 +1,5 @@
 -- The owner narrows random grants and policies of spaces, whose table profiles is adopted. Then one
+-- slow
 -- installer call runs, or a fault occurs and the hints of status() run unchanged. No role may read
 -- more values than before, except that a removal may restore the access from before the adoption.
 \ir ../ordinary_owner.sql

@@ -1,4 +1,5 @@
 -- modules: forum
+-- slow
 \ir ../access.sql
 SET client_min_messages = error;
 CREATE TABLE test.model AS SELECT test.add_own_columns('forum') AS name, false AS is_on;

@@ -1,4 +1,5 @@
 -- The forum adopts a table without row-level security, which one role reads. The owner then changes
+-- slow
 -- its policies or grants, and removes the module.
 \ir ../ordinary_owner.sql
 CREATE TABLE community_posts (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), author_id uuid NOT NULL, content text NOT NULL, author_ip inet);

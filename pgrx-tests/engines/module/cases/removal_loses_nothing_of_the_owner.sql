@@ -1,4 +1,5 @@
 -- remove_module refuses to break the owner's objects, to drop the owner's table, and to drop a log
+-- slow
 -- under a legal hold. The removal succeeds after the step that each error asks for.
 \ir ../ordinary_owner.sql
 SELECT community_core.install_module('tenancy', 'public');

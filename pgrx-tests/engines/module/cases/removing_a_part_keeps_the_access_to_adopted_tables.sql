@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- An application's role reads its profiles, which have no row-level security until spaces adopts
 -- them. It must still read them after the last part of the module is removed.
 BEGIN;

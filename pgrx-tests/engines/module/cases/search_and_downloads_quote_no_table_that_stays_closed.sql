@@ -1,4 +1,5 @@
 -- modules: forum
+-- slow
 \ir ../access.sql
 SET client_min_messages = error;
 SELECT format('CALL test.disown(''forum'', %L)', array_agg(name)) FROM test.add_own_columns('forum') name \gexec

@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 INSERT INTO auth.users (id) VALUES (test.id(1));
 INSERT INTO spaces.profiles (id) VALUES (test.id(1));
 CREATE TRIGGER community_core_options BEFORE TRUNCATE ON spaces.posts EXECUTE FUNCTION community_core.stored_options('{"a":"b"}');

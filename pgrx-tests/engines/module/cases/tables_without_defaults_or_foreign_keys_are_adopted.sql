@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Django and Prisma keep defaults out of the database.
 CREATE SCHEMA app;
 CREATE TABLE app.organizations (id uuid PRIMARY KEY, admin_count integer NOT NULL);

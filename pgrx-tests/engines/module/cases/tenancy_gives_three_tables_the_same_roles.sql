@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Memberships allow the role owner by a CHECK, and invitations have the role guest without one. Profiles have no role.
 SET client_min_messages = error;
 SELECT community_core.install_module('identity');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET client_min_messages = error;
 SELECT community_core.install_module('identity');
 INSERT INTO auth.users (id, email) VALUES (test.id(1), 'ada@example.org');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- An application's profiles have a role, but no organization and no other column of their own. The
 -- table opens at once, and anybody can then become an admin in it.
 SET search_path = public, community_core;

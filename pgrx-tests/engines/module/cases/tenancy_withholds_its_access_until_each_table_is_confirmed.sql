@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- organizations has an own column, and organization_invitations lacks expires_at. Both have rows.
 -- profiles needs no confirmation, and has a policy that tenancy replaces.
 SET client_min_messages = error;

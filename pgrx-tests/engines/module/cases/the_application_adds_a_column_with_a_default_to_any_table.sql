@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 -- PostgreSQL refuses this for a table whose row type a function with a parsed body takes.
 SELECT format('ALTER TABLE %s ADD own_rank integer NOT NULL DEFAULT 0', c.oid::regclass)
 FROM pg_class c JOIN community_state.module m ON c.relnamespace = m.schema::regnamespace

@@ -1,4 +1,5 @@
 -- modules: tenancy
+-- slow
 CREATE EXTENSION dblink;
 SELECT dblink_connect('upgrade', format('host=%s port=%s dbname=%s user=%s', :'HOST', :'PORT', :'DBNAME', :'USER'));
 SET statement_timeout = '60s';

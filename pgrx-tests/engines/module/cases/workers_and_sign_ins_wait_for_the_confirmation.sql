@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The application has revoked a payment method, used a sign-in link and unlinked a Stripe customer, each in a column of its own.
 -- The owner is no superuser.
 SET client_min_messages = error;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Choices are inserted and withdrawn in replica mode, which bypasses the triggers. The daily check
 -- runs, and each of the two fixes in its hint is tried.
 \ir ../../../support/hints.sql

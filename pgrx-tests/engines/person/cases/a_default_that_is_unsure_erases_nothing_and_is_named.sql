@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../lines.sql
 SET search_path = public, community_core;
 CREATE TABLE users (id bigint PRIMARY KEY, name text);

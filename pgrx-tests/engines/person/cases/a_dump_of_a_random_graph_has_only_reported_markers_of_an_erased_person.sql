@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 -- Each round draws tables with two keys each. The second can lead anywhere, so there are diamonds, circles and tables that
 -- refer to themselves. Row n of every table belongs to person n.

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Each row with the body "other" has Ada's id somewhere, and is not hers.
 CREATE TABLE users (id int PRIMARY KEY, body text);
 CREATE TABLE contacts (id int PRIMARY KEY);

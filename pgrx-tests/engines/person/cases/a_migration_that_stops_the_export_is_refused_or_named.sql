@@ -1,4 +1,5 @@
 -- modules: forum
+-- slow
 -- The tables orders and items are in the personal data map. Migrations drop their foreign key,
 -- change the owner of orders and the type of its buyer column, and finally drop it.
 CREATE TABLE orders (id int PRIMARY KEY, buyer text);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- One user is deleted without an erasure. Another gets a new id while auditing is stopped, and
 -- users is later recreated with UUID keys. The search for leftovers runs after each step.
 \ir ../leftovers.sql

@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 \ir ../life.sql
 \ir ../rows.sql
 

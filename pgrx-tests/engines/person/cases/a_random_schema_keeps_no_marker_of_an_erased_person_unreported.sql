@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Each round draws a tree of tables below a table of people. A row has the marker of the person at its root.
 SET search_path = public, community_core;
 SET client_min_messages = error;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The short way of the guide: no map, and a log with the option keep. The primary key is an email address.
 \ir ../../audit/warnings.sql
 CREATE TABLE members (email text PRIMARY KEY, name text);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A request has locked a draft of a due account, which the deletion reaches after locking the account.
 \ir ../../../support/race.sql
 SELECT community_core.install_module('identity');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Child rows reference an email address or a slug, which several users hold in turn. Users are
 -- erased after their value has passed to someone else, or after they took it over.
 \ir ../leftovers.sql

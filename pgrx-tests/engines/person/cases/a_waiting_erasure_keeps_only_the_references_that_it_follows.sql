@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Rows are deleted, then their parents, and then their users. Days pass, and the first deletion is reverted.
 -- A row returns with NULL exactly if it only mentions the user, as its last editor. The user's own rows never return,
 -- whether they reference the user's id, a profile, a unique name or an album.

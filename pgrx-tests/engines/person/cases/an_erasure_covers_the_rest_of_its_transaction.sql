@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Rows are written after erase_person or erase_audit_record, as by an ORM that flushes at the commit.
 SET search_path = public, community_core;
 \ir ../../audit/logged_words.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Six tables that reference users share one log. The sequential scans of the log during
 -- erase_person are counted, without and with the indexes that status() suggests.
 SET search_path = public, community_core;

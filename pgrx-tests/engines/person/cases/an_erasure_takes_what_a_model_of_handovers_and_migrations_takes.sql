@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Each round draws a history of posts and their files. The model looks at the tables around each statement, and so knows whose
 -- row each entry is about without reading its values.
 SET client_min_messages = error;

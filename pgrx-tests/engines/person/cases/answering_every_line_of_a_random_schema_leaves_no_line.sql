@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Each round draws tables with keys to users, to accounts and to each other. The statement of doctor() is run unchanged.
 -- Then each line gets a random answer, for the proposed column or for one that its note offers.
 \ir ../lines.sql

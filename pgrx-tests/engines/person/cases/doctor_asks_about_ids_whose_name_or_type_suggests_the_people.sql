@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The schema has no foreign keys, and the people are in shop_user_account. Row-level security hides the votes from their owner.
 \ir ../answers.sql
 \ir ../../audit/warnings.sql

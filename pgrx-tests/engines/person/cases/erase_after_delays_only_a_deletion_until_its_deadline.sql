@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Users are deleted under erase_after, with and without erase_person, a second log and a legal hold.
 \ir ../delay.sql
 SELECT test.fails(format($$SELECT set_option('audit_log', 'erase_after', %L)$$, value), '22023', '28 days')

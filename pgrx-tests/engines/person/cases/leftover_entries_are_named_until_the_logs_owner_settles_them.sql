@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../leftovers.sql
 CREATE TABLE users (id int PRIMARY KEY, body text);
 CREATE TABLE "Ann's posts" (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE CASCADE, body text);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The deadlines of 150 deleted users pass together. The entries of the last one are locked by another session.
 \ir ../delay.sql
 \ir ../../../support/race.sql

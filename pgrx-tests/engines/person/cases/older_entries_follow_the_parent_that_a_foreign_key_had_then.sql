@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../leftovers.sql
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE profiles (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users ON DELETE CASCADE);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A forum has ambiguous keys, children, a poll that a post references, and keys that need no answer.
 -- Its owner, who is no superuser, fills in the statement of doctor().
 \ir ../lines.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Three ids are given to new people again and again. People are deleted and restored, and days pass.
 -- The model knows each person's deadline, and the log must have all values of a person until then, and none afterwards.
 \ir ../delay.sql

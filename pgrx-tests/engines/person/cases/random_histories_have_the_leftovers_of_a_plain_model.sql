@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Each write changes the body of its row, which names the row and its person.
 \ir ../leftovers.sql
 SELECT setseed(0.85);

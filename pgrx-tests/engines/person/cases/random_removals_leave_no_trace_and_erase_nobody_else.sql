@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- People write unique strings, rename themselves, and leave in four ways. Mistakes are reverted, and days pass.
 -- Halfway, a migration drops a personal column. No revert may bring back a string of somebody who has left. In the end,
 -- the log has no string and no actor of theirs, and all strings and actors of the others.

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Users are marked, return and are erased, while their pages are renamed, trashed, deleted and expire. Pages reuse three keys.
 -- Each row has a unique number `serial`, by which a model knows whose entry is whose. After each step, exactly the entries
 -- of erased users and of expired pages have lost their values.

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Transactions write, erase and roll back at random. Each write has its own context. The model, which rolls back with
 -- them, expects a call to erase its key's earlier entries, and that row's later ones until the commit.
 SET search_path = public, community_core;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Deleted users return by each kind of undo, by an undo that is rolled back, and by a plain INSERT.
 \ir ../delay.sql
 CREATE TABLE shelves (id int PRIMARY KEY);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Cart lines reference their cart by a token, which audit_tables excludes as a secret. The answers
 -- that status() offers are tried, and then a user is deleted.
 SET search_path = public, community_core;

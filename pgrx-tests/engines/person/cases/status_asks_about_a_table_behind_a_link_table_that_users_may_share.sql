@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../answers.sql
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE rooms (id int PRIMARY KEY);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../answers.sql
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE "Chat's_sessions" (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users);

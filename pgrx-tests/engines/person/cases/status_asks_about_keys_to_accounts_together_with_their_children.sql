@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../answers.sql
 CREATE SCHEMA auth;
 CREATE TABLE auth.users (id uuid PRIMARY KEY);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../leftovers.sql
 \set other :DBNAME _other
 CREATE ROLE :"DBNAME";

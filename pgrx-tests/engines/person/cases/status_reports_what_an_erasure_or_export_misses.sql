@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A shop has subtypes of its orders, and addresses and countries that orders share with other tables.
 \ir ../lines.sql
 SET search_path = public, community_core;

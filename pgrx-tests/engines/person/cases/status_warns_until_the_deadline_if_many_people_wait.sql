@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Of 200 users, first a tenth and then more are marked or deleted.
 \ir ../removal.sql
 SELECT set_option('users', 'deleted_if', 'deleted_at IS NOT NULL'), set_option('public_audit.audit_log', 'erase_after', '7 days');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Each kind of key has a table with a live and a deleted row. The person is erased under the defaults, and again
 -- after every key was answered with 'own' and then with 'no'.
 SET search_path = public, community_core;

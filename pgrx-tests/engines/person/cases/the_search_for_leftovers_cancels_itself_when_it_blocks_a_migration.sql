@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A second session is in the middle of the search for leftovers when this session runs ALTER TABLE,
 -- and later REINDEX, on users.
 \ir ../leftovers.sql

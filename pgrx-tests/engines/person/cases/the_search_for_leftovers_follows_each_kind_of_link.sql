@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../leftovers.sql
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE addresses (id int PRIMARY KEY);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY);
 INSERT INTO users VALUES (1), (2);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- 300 people are deleted and 300 are marked. Each step counts the rows that it reads from the table of pending erasures.
 CREATE TABLE prices (id int PRIMARY KEY, cents int);
 \ir ../removal.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 CREATE TABLE trips (id int PRIMARY KEY, place text, made_at timestamptz);
 CREATE TABLE stops (trip_id int REFERENCES trips ON DELETE CASCADE, number int, place text, PRIMARY KEY (trip_id, number));
 CREATE TABLE bills (trip_id int REFERENCES trips);

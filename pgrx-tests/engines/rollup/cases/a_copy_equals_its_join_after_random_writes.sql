@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Partitioned tables with quoted names and a composite key with a uuid. A link copies three values from its thread and one
 -- from its tag, and its primary key changes. Each kind of foreign key and each timing gets its own random transactions.
 SET search_path = public, community_core;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Rollups with a parent_key that is not unique are created on suitable and unsuitable tables. The tables of an accepted one
 -- then go through a backfill, migrations and a dump.
 \ir ../../ddl/session.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../../ddl/session.sql
 CREATE TABLE board (id int PRIMARY KEY, likes bigint NOT NULL DEFAULT 0);
 CREATE TABLE post (id int PRIMARY KEY, board_id int REFERENCES board, likes int NOT NULL DEFAULT 0);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Topics have nine rollups over 4,000 replies. The test counts the rows that small writes read, and
 -- then lets a second session write while this one holds locks or an older snapshot.
 \ir ../../ddl/session.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 CREATE TABLE board (site int DEFAULT 1, id int UNIQUE, figure int, PRIMARY KEY (site, id));
 INSERT INTO board (id) SELECT generate_series(1, 1000);
 

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../../ddl/session.sql
 \set at_commit true
 \ir ../topics.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 CREATE TABLE reply (id serial PRIMARY KEY, topic_id int, at int NOT NULL, score numeric, author text COLLATE "POSIX", is_shown boolean);
 CREATE INDEX ON reply (topic_id, at);
 

@@ -1,3 +1,4 @@
 -- modules: none
+-- slow
 \set at_commit false
 \ir ../random_writes.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Votes feed notes and authors, notes feed their tree and their authors, and authors feed guilds without a foreign key.
 CREATE TABLE guild (id int PRIMARY KEY, karma bigint NOT NULL DEFAULT 0, ranks int NOT NULL DEFAULT 0);
 CREATE TABLE author (id int PRIMARY KEY, guild int, given int NOT NULL DEFAULT 0, karma bigint NOT NULL DEFAULT 0, best int);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- An owner who is no superuser replaces stored counts.
 \ir ../../../support/hints.sql
 SET search_path = public, community_core;

@@ -1,4 +1,5 @@
 -- modules: forum
+-- slow
 INSERT INTO auth.users (id, raw_user_meta_data) VALUES (test.id(1), '{"name": "Ada"}');
 INSERT INTO forum.community_posts (author_id, title, category, content) VALUES (test.id(1), 'Question', 'sales', 'How?');
 -- The session keeps this function's plan.

@@ -1,4 +1,5 @@
 -- modules: forum
+-- slow
 SET search_path = forum;
 INSERT INTO auth.users (id) VALUES (test.id(1));
 INSERT INTO community_posts (id, author_id, content) SELECT test.id(n), test.id(1), repeat('orchard ', 200) FROM generate_series(1, 20) n;

@@ -1,4 +1,5 @@
 -- modules: linkup
+-- slow
 \ir ../../../support/consequences/table.sql
 SET search_path = linkup;
 -- User 2 has a code for ten minutes and an invite for five hours, to a LinkUp in eight hours. A text of each purpose waits.

@@ -1,4 +1,5 @@
 -- modules: linkup
+-- slow
 \ir ../../../support/consequences/linkup.sql
 \ir ../../../support/race.sql
 UPDATE entitlements SET eligible_to_participate = true;

@@ -1,4 +1,5 @@
 -- release: 0.11.0
+-- slow
 -- Host 801, guest 802 and the invited 803 have upcoming LinkUps, but their consents were never
 -- stored, and 803 is no longer active. User 804 lacks one too, and has only been to past meetings.
 \set modules linkup

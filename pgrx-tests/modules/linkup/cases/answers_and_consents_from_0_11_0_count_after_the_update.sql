@@ -1,4 +1,5 @@
 -- release: 0.11.0
+-- slow
 -- Before the update, 801 said yes to three people at a first meeting. At a second one she said no
 -- to 802, and her yes to 803 was deleted. User 804 has no privacy consent, and a place tomorrow.
 \set modules linkup

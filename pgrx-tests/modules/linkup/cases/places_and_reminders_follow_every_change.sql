@@ -1,4 +1,5 @@
 -- modules: linkup
+-- slow
 \ir ../../../support/consequences/linkup.sql
 INSERT INTO linkup_reminders (linkup_id, user_id, reminder_type, scheduled_for, idempotency_key)
 VALUES (test.linkup(), test.id(2), 'soon', now() + interval '7 hours', 'soon');

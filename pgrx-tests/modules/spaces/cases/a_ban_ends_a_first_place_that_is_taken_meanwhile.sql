@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 \ir ../../../support/consequences/table.sql
 \ir ../../../support/race.sql
 SET search_path = spaces, public;

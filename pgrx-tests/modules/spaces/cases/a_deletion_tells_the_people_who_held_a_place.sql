@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 \ir ../../../support/consequences/space.sql
 INSERT INTO webhooks (target_url, secret) VALUES ('https://site.example.org/', repeat('s', 32));
 DELETE FROM events WHERE id IN (test.id(22), test.id(24));

@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 \ir ../../../support/consequences/space.sql
 UPDATE posts SET author_id = test.id(5);
 DELETE FROM notifications;

@@ -1,4 +1,5 @@
 -- release: 0.5.0
+-- slow
 SET search_path = spaces, public;
 INSERT INTO auth.users (id) SELECT test.id(n) FROM generate_series(901, 903) AS n;
 INSERT INTO spaces (id, slug, name, created_by) VALUES (test.id(910), 'upgraded', 'Club', test.id(901));

@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 INSERT INTO auth.users (id) VALUES (test.id(1));
 INSERT INTO spaces.payment_methods (profile_id, provider, external_id, pii_ciphertext, pii_iv, pii_tag)
 VALUES (test.id(1), 'stripe', 'pm_1', '\x01', '\x02', '\x03');

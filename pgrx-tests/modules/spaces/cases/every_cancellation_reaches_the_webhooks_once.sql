@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 \ir ../../../support/consequences/space.sql
 DELETE FROM webhooks;
 INSERT INTO webhooks (target_url, secret) VALUES ('https://site.example.org/', repeat('s', 32));

@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 \ir ../../../support/consequences/space.sql
 \set queue 'SET LOCAL community_core.spaces_notify_at_once = 0; '
 \set send '; SELECT test.be(''none''); SELECT send_announcements() FROM generate_series(1, 30)'

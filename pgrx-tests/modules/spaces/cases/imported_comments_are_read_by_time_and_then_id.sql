@@ -1,4 +1,5 @@
 -- modules: spaces:content
+-- slow
 INSERT INTO auth.users (id) VALUES (test.id(1));
 INSERT INTO spaces.spaces (id, slug, name, created_by) VALUES (test.id(1), 'blog', 'Blog', test.id(1));
 INSERT INTO spaces.posts (id, space_id, author_id, title) VALUES (test.id(1), test.id(1), test.id(1), 'Hello');

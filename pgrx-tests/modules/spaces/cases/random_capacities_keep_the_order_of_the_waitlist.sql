@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 -- The model is a set of ticket holders and one queue. The first of the queue have an offer for each place that is left.
 SET search_path = spaces, public;
 INSERT INTO auth.users (id) SELECT test.id(n) FROM generate_series(1, 10) AS n;

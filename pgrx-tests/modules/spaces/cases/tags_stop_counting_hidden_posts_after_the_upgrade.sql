@@ -1,4 +1,5 @@
 -- release: 0.3.0
+-- slow
 SET search_path = spaces;
 INSERT INTO auth.users (id) VALUES (test.id(900));
 INSERT INTO spaces (id, slug, name, created_by) VALUES (test.id(910), 'upgraded', 'Upgraded', test.id(900));

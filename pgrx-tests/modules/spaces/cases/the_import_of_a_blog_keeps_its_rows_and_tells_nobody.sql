@@ -1,4 +1,5 @@
 -- The owner is no superuser. The blog has random threads, and the space has a follower, a webhook and an automatic rule.
+-- slow
 SELECT current_database() || '_blogger' AS owner \gset
 CREATE ROLE :"owner";
 ALTER DATABASE :"DBNAME" OWNER TO :"owner";

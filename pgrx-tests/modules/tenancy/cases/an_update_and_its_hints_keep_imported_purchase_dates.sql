@@ -1,4 +1,5 @@
 -- release: 0.11.0
+-- slow
 -- A customer was imported with the date of a purchase, but without the sale. The owner has also
 -- excluded columns of two tables from the log.
 \set modules tenancy

@@ -1,4 +1,5 @@
 -- The owner, who is no superuser, keeps the imported dates of all customers.
+-- slow
 SELECT 'CREATE ROLE ledger_owner' WHERE to_regrole('ledger_owner') IS NULL \gexec
 ALTER DATABASE :"DBNAME" OWNER TO ledger_owner;
 SET community_core.modules = 'tenancy';

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- An adopted profiles has the site-wide role superadmin, and a new account creates an organization.
 SET client_min_messages = error;
 SELECT community_core.install_module('identity');

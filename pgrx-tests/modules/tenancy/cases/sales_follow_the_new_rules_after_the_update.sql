@@ -1,4 +1,5 @@
 -- release: 0.11.0
+-- slow
 \set modules tenancy
 \ir ../../../support/only_modules.sql
 CREATE TABLE test.before AS TABLE tenancy.customers;

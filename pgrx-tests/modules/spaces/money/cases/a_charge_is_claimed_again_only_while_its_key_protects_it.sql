@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 \ir ../payer.sql
 SELECT test.pledge();
 SELECT id, provider_key AS key, first_sent_at AS sent FROM claim_due_pledges(9, now() - interval '2 days') \gset

@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 \ir ../../../../support/consequences/table.sql
 SET search_path = spaces, public;
 INSERT INTO spaces (id, slug, name, created_by) VALUES (test.id(10), 'club', 'Club', test.id(1));

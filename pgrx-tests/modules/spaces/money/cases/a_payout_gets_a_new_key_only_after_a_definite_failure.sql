@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 \ir ../payer.sql
 SELECT id, scheduled_for AS start FROM enqueue_payout('a', test.id(900), 10, 'EUR', now() - interval '3 days') \gset
 SELECT test.equal(max(provider_key), 'a') FROM claim_payout_jobs(9, :'start');

@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 \ir ../../../../support/consequences/table.sql
 CREATE EXTENSION dblink;
 SET search_path = spaces, public;

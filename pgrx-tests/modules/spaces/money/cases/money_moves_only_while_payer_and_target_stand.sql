@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 \ir ../../../../support/consequences/table.sql
 SET search_path = spaces;
 -- Person 2 pledges to the space 10, to person 3, to that person's post 41, to event 21 and to workshop 30. Person 3 is owed a payout.

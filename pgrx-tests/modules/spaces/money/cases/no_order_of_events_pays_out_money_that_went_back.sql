@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 -- Each bounty gets random steps. The model knows its status, and whether its payment has gone back and its payout has left.
 SET search_path = spaces, public;
 INSERT INTO auth.users (id) SELECT test.id(n) FROM generate_series(0, 40) AS n;

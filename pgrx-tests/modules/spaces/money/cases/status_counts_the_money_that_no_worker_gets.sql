@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 \ir ../../../../support/consequences/table.sql
 \ir ../payer.sql
 SELECT test.pledge(), enqueue_payout('march', test.id(900), 70, 'EUR', now() - interval '90 days'), test.be('none');
