@@ -14,6 +14,12 @@ const WITHOUT_DEFAULTS: &str = "
     SELECT community_core.drop_retention_policy(target, policy) FROM community_core.retention_policies()
     WHERE table_name ~ '[.](notifications|organization_invitations|resource_downloads)$'";
 
+/// Removes the defaults that 0.14.0 gives only to a new installation.
+const WITHOUT_DEFAULTS_OF_0_14_0: &str = "
+    SELECT community_core.drop_retention_policy('spaces.event_waitlist', 'delete_still_waiting');
+    DROP TRIGGER community_core_options ON founders.irs_by_group;
+    DROP TRIGGER community_core_options ON founders.irs_by_group_benchmark;";
+
 const MIGRATE: &str = "SELECT error FROM community_core.migrate_modules() WHERE error IS NOT NULL";
 
 /// The customers of `imported.sql`, whose `last_purchase_date` differs from a recount.
@@ -73,6 +79,13 @@ fn assert_opens_whole(version: &str, database: &Database, upgrade: &str) {
 
     let mut additions =
         format!("SELECT community_core.install_module('forum', 'second'); {ADDITIONS};");
+    if version
+        .split('.')
+        .map(|number| number.parse::<u32>().ok())
+        .lt([Some(0), Some(14)])
+    {
+        additions += WITHOUT_DEFAULTS_OF_0_14_0;
+    }
     if version == "0.2.0" {
         additions += WITHOUT_DEFAULTS;
     }

@@ -117,7 +117,9 @@ pub fn queries_of_rows(client: &mut Client) -> Vec<String> {
              CROSS JOIN LATERAL (SELECT string_agg(quote_ident(attname), ', ' ORDER BY attnum) FROM pg_attribute
                                  WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '') AS a (columns)
              WHERE relkind IN ('r', 'p') AND (nspname IN ('auth', 'shop', 'shop_side', 'club', 'club_audit') OR regexp_replace(nspname, '_private$', '') IN ({MODULES}))
-               AND coalesce(obj_description(c.oid, 'pg_class'), '') NOT LIKE 'Benchmark: %'"
+               AND coalesce(obj_description(c.oid, 'pg_class'), '') NOT LIKE 'Benchmark: %'
+               -- 0.14.0 drops this internal flag of spaces.
+               AND relname <> 'unmaintained'"
         ),
     )
 }
