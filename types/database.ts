@@ -172,7 +172,7 @@ export namespace forum {
      */
     days_to_complete: number | null;
     /**
-     * Compares days_to_complete with the median of everybody who completed the goal: fast at up to 0.75 times the median, slow at 1.25 times or more, and otherwise steady. Updated when another person completes the goal.
+     * Compares days_to_complete with the median of the members' fastest attempts at the goal: fast at up to 0.75 times the median, slow at 1.25 times or more, and otherwise steady. Updated when another person completes the goal.
      */
     execution_pace: "fast" | "steady" | "slow" | null;
     /**
@@ -185,7 +185,7 @@ export namespace forum {
      */
     learn_rate: number | null;
     /**
-     * The rank by days_to_complete among everybody who completed the goal, where 1 is the fastest. Ties share a rank, as in 1, 1, 3. Updated when another person completes the goal.
+     * The rank by days_to_complete among the members who completed the goal, where 1 is the fastest. Each other member counts once, with the fastest attempt. Ties share a rank, as in 1, 1, 3. Updated when another person completes the goal.
      */
     ranking: number | null;
     updated_at: Generated<Timestamp>;
@@ -207,7 +207,7 @@ export namespace forum {
 
   export interface ProfileTable {
     /**
-     * The address of the picture beside posts; NULL: the one given at sign-up.
+     * The address of the picture beside posts. Until it is first set, the picture given at sign-up is shown.
      */
     avatar_url: string | null;
     /**
@@ -219,7 +219,7 @@ export namespace forum {
      */
     current_track_id: string | null;
     /**
-     * The name beside posts; NULL: the one given at sign-up.
+     * The name beside posts. Until it is first set, the name given at sign-up is shown.
      */
     display_name: string | null;
     /**
@@ -504,6 +504,9 @@ export namespace founders {
      */
     is_active: Generated<boolean>;
     joined_at: Generated<Timestamp>;
+    /**
+     * The time from which the member no longer reads the cohort. Setting a past time clears is_active, and setting is_active again clears it.
+     */
     left_at: Timestamp | null;
     role: Generated<"member" | "facilitator">;
     user_id: string;
@@ -578,7 +581,7 @@ export namespace founders {
     bio: Generated<string>;
     created_at: Generated<Timestamp>;
     /**
-     * At most 100 characters, not only invisible ones. A new profile without a name takes the one given at sign-up.
+     * At most 100 characters, not only invisible ones. A person's first profile takes the name given at sign-up if it has none.
      */
     display_name: Generated<string>;
     id: Generated<string>;
@@ -1127,7 +1130,7 @@ export namespace linkup {
     expires_at: Timestamp | null;
     id: Generated<string>;
     /**
-     * If the value is stripe, the entitlement is updated with the subscription. Subscriptions do not change an entitlement with another value, such as gift.
+     * If the value is stripe, the entitlement is updated with the subscription. An entitlement with another value, such as gift, is replaced by a paid subscription only after it has expired.
      */
     source: Generated<string>;
     updated_at: Generated<Timestamp>;
@@ -2196,7 +2199,7 @@ export namespace spaces {
      */
     payment_id: string | null;
     /**
-     * The price after the coupon. The application charges it and calls pay_ticket.
+     * The price after the coupon. The application charges it and calls report_ticket_payment.
      */
     price: Numeric;
     /**
@@ -2562,7 +2565,7 @@ export namespace spaces {
      */
     next_charge_at: Timestamp | null;
     /**
-     * The reason for which the last claim did not charge the pledge: payment_method, payer, target, or target_gone, which cancels it. NULL after a charge.
+     * The reason for which the last claim did not charge the pledge: amount (a trillion or more), payment_method, payer, target, or target_gone, which cancels it. NULL after a charge.
      */
     obstacle: ColumnType<string | null, never, never>;
     payment_method_id: string | null;
@@ -2828,6 +2831,14 @@ export namespace spaces {
     created_at: Generated<Timestamp>;
     currency: string | null;
     /**
+     * The provider's ids of the partial refunds.
+     */
+    partial_refund_ids: Generated<string[]>;
+    /**
+     * The total of the partial refunds. It excludes the refund of the rest, which is due again if that refund fails.
+     */
+    partly_refunded: Generated<Numeric>;
+    /**
      * The payment provider's id of the payment.
      */
     payment_id: string;
@@ -2841,7 +2852,7 @@ export namespace spaces {
     refund_fee: Generated<Numeric>;
     refund_id: string | null;
     /**
-     * One of: booked, if the payment paid for its ticket or bounty; refund_due, if your server must refund it; refunded, after report_refund.
+     * One of: booked, if the payment paid for its ticket or bounty; refund_due, if your server must refund it; refunded, after report_refund of all of it.
      */
     status: Generated<"booked" | "refund_due" | "refunded">;
     target_id: string;
@@ -2970,6 +2981,10 @@ export namespace spaces {
      */
     appeal: string | null;
     appealed_at: Timestamp | null;
+    /**
+     * True if the site's staff or the server imposed it; only they can then end it. An import may set false. If NULL, the audit log decides.
+     */
+    by_staff: boolean | null;
     created_at: Generated<Timestamp>;
     created_by: string | null;
     ended_at: Timestamp | null;
@@ -2995,6 +3010,10 @@ export namespace spaces {
     target_id: string | null;
     target_type: string | null;
     type: "removal" | "quarantine" | "shadow_ban" | "space_ban" | "site_ban";
+    /**
+     * True if the person belonged to the space when the sanction began, and for the whole site. Only then is the person notified. If NULL, the present membership decides.
+     */
+    was_member: boolean | null;
   }
 
   export type Sanction = Selectable<SanctionTable>;
@@ -3373,6 +3392,9 @@ export namespace spaces {
 
 export namespace tenancy {
   export interface ActivityTable {
+    /**
+     * The time of the activity. An admin can set it, for example in an import.
+     */
     created_at: Generated<Timestamp>;
     customer_id: string | null;
     id: Generated<string>;
@@ -3486,9 +3508,9 @@ export namespace tenancy {
     id: Generated<string>;
     industry: string | null;
     /**
-     * The date of the customer's latest revenue with a positive amount, at midnight UTC. Maintained by the counter engine.
+     * The date of the customer's latest revenue with a positive amount, at midnight UTC. Maintained by the counter engine. The service role can import a date in an INSERT.
      */
-    last_purchase_date: ColumnType<Date | null, never, never>;
+    last_purchase_date: Timestamp | null;
     name: string;
     organization_id: ColumnType<string, string | undefined, never>;
     status: "active" | "inactive" | "churned";
@@ -3525,9 +3547,9 @@ export namespace tenancy {
   export interface OrganizationMemberTable {
     id: Generated<string>;
     joined_at: Generated<Timestamp>;
-    organization_id: string;
+    organization_id: ColumnType<string, string, never>;
     role: Generated<"admin" | "member">;
-    user_id: string;
+    user_id: ColumnType<string, string, never>;
   }
 
   export type OrganizationMember = Selectable<OrganizationMemberTable>;

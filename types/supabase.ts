@@ -4156,6 +4156,8 @@ export type Database = {
           amount: number | null;
           created_at: string;
           currency: string | null;
+          partial_refund_ids: string[];
+          partly_refunded: number;
           payment_id: string;
           reason: string | null;
           refund_fee: number;
@@ -4169,6 +4171,8 @@ export type Database = {
           amount?: number | null;
           created_at?: string;
           currency?: string | null;
+          partial_refund_ids?: string[];
+          partly_refunded?: number;
           payment_id: string;
           reason?: string | null;
           refund_fee?: number;
@@ -4182,6 +4186,8 @@ export type Database = {
           amount?: number | null;
           created_at?: string;
           currency?: string | null;
+          partial_refund_ids?: string[];
+          partly_refunded?: number;
           payment_id?: string;
           reason?: string | null;
           refund_fee?: number;
@@ -4332,6 +4338,7 @@ export type Database = {
         Row: {
           appeal: string | null;
           appealed_at: string | null;
+          by_staff: boolean | null;
           created_at: string;
           created_by: string | null;
           ended_at: string | null;
@@ -4345,10 +4352,12 @@ export type Database = {
           target_id: string | null;
           target_type: string | null;
           type: string;
+          was_member: boolean | null;
         };
         Insert: {
           appeal?: string | null;
           appealed_at?: string | null;
+          by_staff?: boolean | null;
           created_at?: string;
           created_by?: string | null;
           ended_at?: string | null;
@@ -4362,10 +4371,12 @@ export type Database = {
           target_id?: string | null;
           target_type?: string | null;
           type: string;
+          was_member?: boolean | null;
         };
         Update: {
           appeal?: string | null;
           appealed_at?: string | null;
+          by_staff?: boolean | null;
           created_at?: string;
           created_by?: string | null;
           ended_at?: string | null;
@@ -4379,6 +4390,7 @@ export type Database = {
           target_id?: string | null;
           target_type?: string | null;
           type?: string;
+          was_member?: boolean | null;
         };
         Relationships: [{ foreignKeyName: "sanctions_created_by_fkey"; columns: ["created_by"]; isOneToOne: false; referencedRelation: "profiles"; referencedColumns: ["id"] }, { foreignKeyName: "sanctions_ended_by_fkey"; columns: ["ended_by"]; isOneToOne: false; referencedRelation: "profiles"; referencedColumns: ["id"] }, { foreignKeyName: "sanctions_profile_id_fkey"; columns: ["profile_id"]; isOneToOne: false; referencedRelation: "profiles"; referencedColumns: ["id"] }, { foreignKeyName: "sanctions_space_id_fkey"; columns: ["space_id"]; isOneToOne: false; referencedRelation: "spaces"; referencedColumns: ["id"] }];
       };
@@ -4869,7 +4881,7 @@ export type Database = {
       bounty_balances: { Args: { bounty_id: string | null }; Returns: { account: string; balance: number }[] };
       cancel_event: { Args: { event_id: string | null }; Returns: undefined };
       cancel_ticket: { Args: { ticket_id: string | null }; Returns: undefined };
-      check_in: { Args: { qr_code: string | null }; Returns: Database["spaces"]["Tables"]["event_tickets"]["Row"]; SetofOptions: { from: "*"; to: "event_tickets"; isOneToOne: true; isSetofReturn: false } };
+      check_in: { Args: { qr_code: string | null; event_id?: string | null }; Returns: Database["spaces"]["Tables"]["event_tickets"]["Row"]; SetofOptions: { from: "*"; to: "event_tickets"; isOneToOne: true; isSetofReturn: false } };
       claim_due_pledges: { Args: { how_many: number | null; at?: string | null; fee_rate?: number | null; fixed_fees?: Json | null }; Returns: Database["spaces"]["Tables"]["donations"]["Row"][]; SetofOptions: { from: "*"; to: "donations"; isOneToOne: false; isSetofReturn: true } };
       claim_payout_jobs: { Args: { how_many: number | null; at?: string | null }; Returns: Database["spaces"]["Tables"]["payout_jobs"]["Row"][]; SetofOptions: { from: "*"; to: "payout_jobs"; isOneToOne: false; isSetofReturn: true } };
       claim_report: { Args: { report_id: string | null }; Returns: Database["spaces"]["Tables"]["reports"]["Row"]; SetofOptions: { from: "*"; to: "reports"; isOneToOne: true; isSetofReturn: false } };
@@ -4972,7 +4984,7 @@ export type Database = {
       reopen_question: { Args: { question_id: string | null }; Returns: boolean };
       replay_webhook_delivery: { Args: { delivery_id: string | null }; Returns: string };
       report_bounty_payment: { Args: { bounty_id: string | null; payment_id: string | null }; Returns: Database["spaces"]["Tables"]["reported_payments"]["Row"]; SetofOptions: { from: "*"; to: "reported_payments"; isOneToOne: true; isSetofReturn: false } };
-      report_refund: { Args: { payment_id: string | null; refund_id: string | null; fee_amount?: number | null }; Returns: Database["spaces"]["Tables"]["reported_payments"]["Row"]; SetofOptions: { from: "*"; to: "reported_payments"; isOneToOne: true; isSetofReturn: false } };
+      report_refund: { Args: { payment_id: string | null; refund_id: string | null; fee_amount?: number | null; amount?: number | null }; Returns: Database["spaces"]["Tables"]["reported_payments"]["Row"]; SetofOptions: { from: "*"; to: "reported_payments"; isOneToOne: true; isSetofReturn: false } };
       report_ticket_payment: { Args: { ticket_id: string | null; payment_id: string | null }; Returns: Database["spaces"]["Tables"]["reported_payments"]["Row"]; SetofOptions: { from: "*"; to: "reported_payments"; isOneToOne: true; isSetofReturn: false } };
       reputation: { Args: { profile_id: string | null; space_id: string | null; at?: string | null }; Returns: number };
       require_not_banned: { Args: { space_id: string | null }; Returns: undefined };
