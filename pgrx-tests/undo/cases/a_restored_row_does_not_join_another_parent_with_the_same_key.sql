@@ -25,3 +25,15 @@ SELECT test.equal(lines(revert('seats', '{partial}') || $$ WHERE outcome = 'pare
     'badges 2 {code} parent missing by 2; badges 6 {code} parent missing by 6; seats ["a", 1] parent missing by 1; seats ["b", 1] parent missing by 2');
 SELECT test.equal(string_agg(team, '' ORDER BY team), 'cdef') FROM seats;
 SELECT test.equal(array_agg(code ORDER BY id), '{1, NULL, 3, NULL}') FROM badges;
+
+-- The parent's table has another log.
+CREATE SCHEMA accounts;
+CREATE TABLE accounts.firms (slug text PRIMARY KEY, title text);
+CREATE TABLE admins (id int PRIMARY KEY, firm text REFERENCES accounts.firms);
+INSERT INTO accounts.firms VALUES ('a', 'ours'), ('b', 'ours');
+INSERT INTO admins VALUES (1, 'a'), (2, 'b');
+SELECT audit_tables(), audit_tables(schema => 'accounts');
+CALL mistake('0', 'DELETE FROM admins');
+CALL later('1', $$DELETE FROM accounts.firms; INSERT INTO accounts.firms VALUES ('a', 'theirs'), ('b', 'ours')$$);
+SELECT test.fails(format($$SELECT restore_row('admins', '1', %L)$$, entry), '55000', 'belongs to another row of accounts.firms') FROM audit_history('admins', '1');
+SELECT test.equal(lines(revert('admins', '{partial}')), 'admins 1 parent missing; admins 2 reverted');

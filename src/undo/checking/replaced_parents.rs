@@ -6,15 +6,18 @@
 //! same values. Only the *entries* (rows of the audit log) of the parent's table show that.
 
 use super::orphans;
-use crate::engines::audit::Operation;
+use crate::attachment::store;
+use crate::engines::audit::spec::Recording;
+use crate::engines::audit::{self, Log, Operation};
 use crate::pg::catalog::constraints;
+use crate::pg::transaction::subtransaction::{attempt_unless_locked, run_and_roll_back};
 use crate::undo::model::context::RESTORE_CONTEXT;
 use crate::undo::model::foreign_key::new_parent;
 use crate::undo::model::packed_row::PackedRow;
 use crate::undo::model::plan::UndoPlan;
 use crate::undo::model::target::{ParentKey, UndoTarget};
 use crate::undo::reading::activity::{ChangeSource, LogActivity};
-use crate::undo::reading::entries::{EntryPosition, UndoEntry};
+use crate::undo::reading::entries::{self, EntryPosition, UndoEntry};
 use pgrx::pg_sys::Oid;
 use std::collections::{HashMap, HashSet};
 
@@ -58,17 +61,20 @@ impl WrittenReferences {
     pub fn replaced(&self, log: &LogActivity) -> Vec<ParentKey> {
         let mut replaced = Vec::new();
         for ((table, columns), references) in self.0.iter().filter(|(_, own)| !own.is_empty()) {
-            let mut search = ParentSearch::new(*table, columns, log);
-            let live_values = search.find_suspects(references.keys().collect());
-            if live_values.is_empty() {
-                continue;
-            }
-            let history = search.history(live_values.values().cloned().collect());
-            for (value, live) in live_values {
-                if history.is_replaced(&live, references[value]) {
-                    replaced.push((*table, value.clone()));
-                }
-            }
+            let search =
+                |log: &LogActivity| ParentSearch::new(*table, columns, log).replaced(references);
+            // As in `other_entries.rs`, another log stays unlocked, and its damage does not fail the undo.
+            let in_other_log = |other| {
+                let recording = store::read::<Recording>(*table).unwrap_or_default();
+                search(&log.in_log(&entries::layout(Log::open(other), &recording)))
+            };
+            let values = match audit::current_log(*table).filter(|one| *one != log.layout.log.table)
+            {
+                Some(other) => attempt_unless_locked(|| run_and_roll_back(|| in_other_log(other)))
+                    .unwrap_or_default(),
+                None => search(log),
+            };
+            replaced.extend(values.into_iter().map(|value| (*table, value)));
         }
         replaced
     }
@@ -91,6 +97,15 @@ impl<'a> ParentSearch<'a> {
             holders: HashMap::new(),
             log,
         }
+    }
+
+    fn replaced(mut self, references: &HashMap<PackedRow, Reference>) -> Vec<PackedRow> {
+        let mut live_values = self.find_suspects(references.keys().collect());
+        if !live_values.is_empty() {
+            let history = self.history(live_values.values().cloned().collect());
+            live_values.retain(|value, live| history.is_replaced(live, references[*value]));
+        }
+        live_values.into_keys().cloned().collect()
     }
 
     fn each_change(

@@ -37,6 +37,16 @@ impl<'a> LogActivity<'a> {
         }
     }
 
+    /// Returns the same search for another log.
+    pub fn in_log<'b>(&self, layout: &'b EntryLayout) -> LogActivity<'b> {
+        LogActivity {
+            layout,
+            undone: self.undone.clone(),
+            since: self.since,
+            call_start: self.call_start,
+        }
+    }
+
     pub fn add_undone(&mut self, transaction: &LoggedTransaction, time: Option<i64>) {
         self.undone.insert(transaction.clone());
         self.since = self.since.min(time);
