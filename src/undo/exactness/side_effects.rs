@@ -25,7 +25,7 @@ use pgrx::pg_sys::Oid;
 use std::collections::{HashMap, HashSet};
 
 /// `start` is the end of the log before the writes, and `staying` has the transaction's rows that
-/// were not written.
+/// were not written. One that was already reverted must not change either.
 pub fn review(
     undo: &Undo,
     plan: &UndoPlan,
@@ -71,6 +71,7 @@ pub fn review(
 fn known_rows(plan: &UndoPlan, staying: &[UndoneRow]) -> HashSet<(Oid, String)> {
     let staying = staying
         .iter()
+        .filter(|row| row.keeps_something())
         .filter_map(|row| Some((row.table_id, row.key.clone()?)));
     let mut known: HashSet<_> = staying.collect();
     for write in &plan.writes {
@@ -90,6 +91,7 @@ struct TableEffects {
     tallies: Tallies,
     /// The new rows of a table without a primary key, including those that the undo restored.
     keyless_inserts: Vec<PackedRow>,
+    has_keyless_delete: bool,
 }
 
 impl TableEffects {
@@ -99,6 +101,7 @@ impl TableEffects {
         TableEffects {
             tallies: Tallies::new(&target.key, target.has_deferrable_key()),
             keyless_inserts: Vec::new(),
+            has_keyless_delete: false,
             target,
         }
     }
@@ -106,6 +109,7 @@ impl TableEffects {
     fn add(&mut self, entry: UndoEntry, known: &HashSet<(Oid, String)>) {
         let target = &self.target;
         if target.key.is_empty() {
+            self.has_keyless_delete |= entry.operation == Operation::Delete;
             self.keyless_inserts
                 .extend(entry.new.filter(|_| entry.operation == Operation::Insert));
             return;
@@ -140,7 +144,7 @@ impl TableEffects {
 
         let mut cascading = target.audited();
         cascading.retain(|name| plan.may_cascade_into(&target.relatives, name));
-        let mut changed = Vec::new();
+        let mut changed = Vec::from_iter(self.has_keyless_delete.then_some(None));
         for change in self.tallies.finish() {
             match change {
                 Ok(NetChange {
