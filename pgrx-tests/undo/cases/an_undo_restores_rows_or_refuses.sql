@@ -3,7 +3,7 @@
 -- Many kinds of transactions are undone: at once, after conflicting changes, and by an app role.
 SET search_path = public, community_core;
 CREATE TABLE topics (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, title text UNIQUE, replies int NOT NULL DEFAULT 0,
-                     remark text DEFAULT 'none', loud text GENERATED ALWAYS AS (upper(title)) STORED, due timestamptz,
+                     visits int DEFAULT 0, loud text GENERATED ALWAYS AS (upper(title)) STORED, due timestamptz,
                      data jsonb NOT NULL DEFAULT 'null', updated_at timestamptz DEFAULT now());
 CREATE TABLE replies (id int PRIMARY KEY, topic bigint REFERENCES topics ON DELETE CASCADE, body text);
 CREATE TABLE likes (reply int REFERENCES replies ON DELETE CASCADE ON UPDATE CASCADE, who text, PRIMARY KEY (reply, who));
@@ -14,10 +14,10 @@ CREATE TABLE people (id int PRIMARY KEY);
 CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.updated_at := now(); RETURN NEW; END $$;
 CREATE TRIGGER touch BEFORE UPDATE ON topics FOR EACH ROW EXECUTE FUNCTION touch();
 SELECT create_counter('replies', 'topic', 'topics', 'replies'), declare_people('people');
-SELECT audit_changes('topics', exclude => '{remark}', erasable => true);
+SELECT audit_changes('topics', exclude => '{visits}', erasable => true);
 SELECT audit_changes(target) FROM unnest('{replies, likes, pins, keyless, people}'::regclass[]) target;
 SELECT audit_tables('{}', skip => '{views}', log => 'audit_log');
-INSERT INTO topics (title, remark) VALUES ('a', 'x'), ('b', 'y');
+INSERT INTO topics (title, visits) VALUES ('a', 5), ('b', 6);
 INSERT INTO replies VALUES (1, 1, 'one'), (2, 1, 'two');
 INSERT INTO likes VALUES (1, 'ada'), (2, 'ada');
 INSERT INTO pins VALUES (1, 1);
@@ -34,7 +34,7 @@ SELECT test.equal(array_agg(concat_ws(' ', u.operation, table_name, key) ORDER B
                         'INSERT public.replies 1', 'INSERT public.replies 2', 'INSERT public.topics 1'], 'each row is listed')
 FROM audit_history('topics', '1') h, undo_transaction('topics', h.entry) u WHERE h.operation = 'DELETE';
 SELECT test.equal(concat, :'start', 'the topic is back with all that hung on it') FROM state;
-SELECT test.equal(remark, 'none', 'an excluded column has its default') FROM topics WHERE id = 1;
+SELECT test.equal(visits, 0, 'an excluded count has its default') FROM topics WHERE id = 1;
 SELECT test.holds(context ~ '^undo of entry \d+$', 'the context names the entry') FROM audit_log ORDER BY id DESC LIMIT 1;
 SELECT latest() \gexec
 SELECT test.equal(count(*), 0, 'an undo can be undone') FROM replies;
@@ -75,7 +75,7 @@ SELECT latest() AS new_topic \gset
 INSERT INTO views VALUES (3);
 SELECT test.fails(:'new_topic', '55000', 'gained rows of public.views');
 DELETE FROM views;
-UPDATE topics SET remark = 'touched' WHERE id = 3;
+UPDATE topics SET visits = 1 WHERE id = 3;
 :new_topic;
 SELECT latest() AS deletion \gset
 INSERT INTO topics (title) VALUES ('new');

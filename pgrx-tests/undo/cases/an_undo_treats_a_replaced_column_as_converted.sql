@@ -44,12 +44,12 @@ ALTER TABLE wallets RENAME amount TO balance;
 :all_are_refused;
 ROLLBACK;
 
--- A column that was excluded for a while is still the same one.
+-- A column that was excluded since does not count as replaced.
 BEGIN;
 ALTER TABLE wallets DROP wide;
 SELECT audit_changes('wallets', exclude => '{label}');
 SELECT audit_changes('wallets', exclude => '{}');
-:deletion;
+SELECT revert_changes('wallets', :'deleted', confirm => '{inexact public.wallets}');
 SELECT test.equal(cents, 2000, 'cents of the restored wallet') FROM wallets WHERE id = 501;
 ROLLBACK;
 

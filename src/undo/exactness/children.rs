@@ -21,7 +21,6 @@ use crate::text::table_name::spells_table;
 use crate::undo::model::catalog::Catalog;
 use crate::undo::model::findings::Findings;
 use crate::undo::model::plan::UndoPlan;
-use crate::undo::model::write::by_table;
 use crate::undo::reading::activity::LogActivity;
 use crate::undo::reading::log_tables;
 use pgrx::pg_sys::Oid;
@@ -40,14 +39,18 @@ pub struct RestoredRows(HashMap<Oid, Vec<Option<String>>>);
 
 impl RestoredRows {
     pub fn add(&mut self, plan: &UndoPlan) {
-        for (index, own) in by_table(&plan.writes) {
-            let target = &plan.targets[index];
-            for write in own {
-                if write.was_deleted && write.operation != Operation::Delete {
-                    let keys = self.0.entry(target.table.oid).or_default();
-                    keys.push(target.result_key(write.row()));
-                }
-            }
+        let inserts = plan
+            .writes
+            .iter()
+            .filter(|write| write.operation == Operation::Insert);
+        let restored = inserts.map(|write| (&plan.targets[write.table], write.row()));
+        let reinserted = plan
+            .targets
+            .iter()
+            .flat_map(|target| target.reinserted.iter().map(move |key| (target, key)));
+        for (target, row) in restored.chain(reinserted) {
+            let keys = self.0.entry(target.table.oid).or_default();
+            keys.push(target.result_key(row));
         }
     }
 

@@ -8,6 +8,7 @@ use crate::engines::audit::Operation;
 use crate::engines::audit::image::plain_text;
 use crate::engines::audit::version::RowVersion;
 use crate::error::undo as errors;
+use crate::pg::catalog::types::PgType;
 use crate::pg::query;
 use crate::text::secret::is_ambiguous_name;
 use crate::undo::model::findings::{Findings, Warnings};
@@ -44,7 +45,7 @@ pub fn review(
                 findings
                     .warnings
                     .add(errors::random_taken(&target.name, name));
-            } else if inserts.clone().next().is_some() && is_secret(target, name) {
+            } else if inserts.clone().next().is_some() && may_be_secret(target, name) {
                 let report = errors::lost_secret(&target.name, name);
                 findings
                     .inexact(target.table.oid, report)
@@ -91,7 +92,33 @@ pub fn review(
     }
 }
 
-/// Checks whether an excluded column is a secret, unlike a view count.
+/// Reports the secrets of the rows that the undone transaction deleted and inserted again. The undo
+/// may have nothing to write for such a row.
+pub fn review_reinserted(target: &UndoTarget, findings: &mut Findings) {
+    if target.reinserted.is_empty() {
+        return;
+    }
+    for (name, column) in &target.columns {
+        if column.is_excluded && !column.is_computed() && may_be_secret(target, name) {
+            let keys = target.reinserted.iter().map(|key| target.result_key(key));
+            findings
+                .inexact(target.table.oid, errors::lost_secret(&target.name, name))
+                .in_column(name)
+                .add_keys(keys);
+        }
+    }
+}
+
+/// Checks whether an excluded column can be a secret. Owners exclude those whose names do not show
+/// it, such as `pin`, so only the type can rule that out: a number, a boolean, a time or a `tsvector`.
+fn may_be_secret(target: &UndoTarget, name: &String) -> bool {
+    let base_type = target.columns[name].base_type;
+    let is_harmless =
+        b"NBDT".contains(&PgType::of(base_type).category) || base_type == pg_sys::TSVECTOROID;
+    !is_harmless || is_secret(target, name)
+}
+
+/// Checks whether an excluded column is named like a secret.
 fn is_secret(target: &UndoTarget, name: &String) -> bool {
     is_ambiguous_name(name) || secrets::suspects(target.table.oid, &[]).contains(name)
 }

@@ -72,6 +72,8 @@ pub struct UndoTarget {
     /// The times of the undone transaction's first and last entry for the table, in microseconds.
     pub first_change: i64,
     pub last_change: Option<i64>,
+    /// The keys of the rows that it deleted and inserted again. They have lost what the log lacks.
+    pub reinserted: Vec<PackedRow>,
 }
 
 impl UndoTarget {
@@ -123,6 +125,7 @@ impl UndoTarget {
             fills: PackedRow::default(),
             first_change: i64::MIN,
             last_change: None,
+            reinserted: Vec::new(),
             key,
             relatives,
             table,

@@ -27,9 +27,6 @@ pub struct UndoWrite {
     /// Values that the undone transaction wrote and replaced again, such as a temporary -1 while it
     /// swapped two unique positions. The undo reuses them to swap the rows back.
     pub intermediate_values: PackedRow,
-    /// The undone transaction deleted the row, so its ON DELETE actions ran, even if it then
-    /// inserted the row again.
-    pub was_deleted: bool,
     /// The row was deleted after the undone transaction.
     pub is_deleted_since: bool,
     /// The row's current values in the columns that the undo compares or needs for ordering, read
@@ -80,7 +77,6 @@ impl UndoWrite {
             wanted,
             cascaded: Vec::new(),
             intermediate_values: PackedRow::default(),
-            was_deleted: false,
             is_deleted_since: false,
             live: PackedRow::default(),
             changed: Vec::new(),

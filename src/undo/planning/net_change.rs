@@ -18,7 +18,6 @@ pub struct NetChange {
     pub after: Option<PackedRow>,
     /// Values that cancelled out, at most one per column: 25 if a price went from 30 to 25 to 20.
     pub intermediate_values: PackedRow,
-    pub was_deleted: bool,
     /// Every entry of the row came from the update of a rollup, such as a counter cache.
     pub is_rollup_write: bool,
 }
@@ -113,6 +112,16 @@ impl Tallies {
         }
     }
 
+    /// Returns the keys of the rows that were deleted and inserted again, even with the same values.
+    pub fn reinserted(&self) -> Vec<PackedRow> {
+        let is_reinserted = |row: &&RowTally| {
+            let mut signs = row.images.iter().map(|(_, sign)| *sign);
+            row.was_deleted && signs.next() == Some(1) && signs.sum::<i32>() == -1
+        };
+        let rows = self.rows.iter().filter(is_reinserted);
+        rows.map(|row| row.key.clone()).collect()
+    }
+
     /// Returns the net change of each row that differs after the transaction. Yields `Err` with the
     /// row's key if its entries contradict each other, for example by replacing a value twice.
     pub fn finish(self) -> impl Iterator<Item = Result<NetChange, PackedRow>> {
@@ -169,7 +178,6 @@ impl RowTally {
             before,
             after,
             intermediate_values: PackedRow::from_iter(intermediate_values),
-            was_deleted: self.was_deleted,
             is_rollup_write: !self.has_own_change,
         }))
     }
@@ -192,7 +200,6 @@ pub fn without_key(images: impl Iterator<Item = [Option<PackedRow>; 2]>) -> Opti
             before: Some(row),
             after: None,
             intermediate_values: PackedRow::default(),
-            was_deleted: true,
             is_rollup_write: false,
         }));
     }

@@ -229,7 +229,9 @@ impl<'a> Undo<'a> {
 
             let keys = entries.iter().filter_map(|entry| entry.key.clone());
             let keys = (!target.conversions.is_empty()).then(|| keys.collect());
-            let mut writes = writes::writes(plan.targets.len(), &target, table, entries, findings);
+            let (mut writes, reinserted) =
+                writes::writes(plan.targets.len(), &target, table, entries, findings);
+            target.reinserted = reinserted;
             if let Some(keys) = keys {
                 self.later_entries(&planned, &target)
                     .exempt_unchanged(&mut writes, keys);

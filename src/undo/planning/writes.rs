@@ -92,15 +92,15 @@ pub fn take_erased(
     rows
 }
 
-/// Returns at most one write for each changed row. `index` is the table's index in
-/// `UndoPlan::targets`.
+/// Returns at most one write for each changed row, and the keys of the rows that were deleted and
+/// inserted again. `index` is the table's index in `UndoPlan::targets`.
 pub fn writes(
     index: usize,
     target: &UndoTarget,
     table: &ListedTable,
     entries: Vec<UndoEntry>,
     findings: &mut Findings,
-) -> Vec<UndoWrite> {
+) -> (Vec<UndoWrite>, Vec<PackedRow>) {
     let first = target.first_change;
     let audited = target.audited();
     let lacks_key =
@@ -147,6 +147,7 @@ pub fn writes(
         Some(write)
     };
 
+    let mut reinserted = Vec::new();
     let writes = if target.key.is_empty() {
         let changes = net_change::without_key(images).unwrap_or_else(|| {
             lacks_key("it has no recorded primary key, so only deleted rows can return")
@@ -165,6 +166,7 @@ pub fn writes(
             let is_rollup_write = is_rollup_write(target, old.as_ref(), new.as_ref());
             tallies.add(old, new, is_rollup_write);
         }
+        reinserted = tallies.reinserted();
         let changes = tallies
             .finish()
             .map(|change| change.unwrap_or_else(contradicts));
@@ -178,7 +180,7 @@ pub fn writes(
             .in_column(&name)
             .add_keys(keys);
     }
-    writes
+    (writes, reinserted)
 }
 
 /// Returns the old and the new image of an entry, each with the primary key and with the current
@@ -305,7 +307,6 @@ fn write_of(
 ) -> Option<UndoWrite> {
     let mut write = UndoWrite {
         intermediate_values: change.intermediate_values,
-        was_deleted: change.was_deleted,
         ..UndoWrite::new(
             table,
             target,

@@ -188,6 +188,9 @@ impl<'a> UndoAttempt<'a> {
     }
 
     fn review_values(&mut self, undo: &Undo, plan: &UndoPlan) {
+        for target in &plan.targets {
+            values::review_reinserted(target, &mut self.findings);
+        }
         for (index, writes) in by_table(&plan.writes) {
             let target = &plan.targets[index];
             values::review(target, writes, &PackedRow::default(), &mut self.findings);
