@@ -155,6 +155,10 @@ DECLARE
     connection   text;
 BEGIN
     IF NOT @schema@.may_act_as(NEW.sender_id) THEN
+        -- A policy of the application may admit an anonymous sign-in, which would skip the checks below.
+        IF community_core.is_anonymous_guest() THEN
+            RAISE EXCEPTION 'nobody is signed in' USING ERRCODE = 'insufficient_privilege', HINT = 'Sign in first.';
+        END IF;
         RETURN NEW;  -- Row security refuses it.
     END IF;
     PERFORM @schema@.lock_pair(NEW.sender_id, NEW.recipient_id, false);
