@@ -116,11 +116,9 @@ BEGIN
         IF EXISTS (SELECT FROM @private@.deleted_profiles d WHERE d.user_id = NEW.user_id) THEN
             RETURN NEW;
         END IF;
-    ELSIF stored.is_automatic IS NOT TRUE THEN
-        -- NEW becomes the row "excluded" of an upsert, so it must not get the sign-up's values.
-        RETURN NEW;
-    ELSIF (is_upsert AND NEW.display_name = '') OR @private@.are_profiles_referenced() THEN
-        -- The client does not know the id of an automatic profile, but may upsert ON CONFLICT (id).
+    ELSIF stored.is_automatic IS NOT TRUE OR (is_upsert AND NEW.display_name = '') OR @private@.are_profiles_referenced() THEN
+        -- NEW becomes the row "excluded" of an upsert, so it must not get the sign-up's values. The client
+        -- may upsert ON CONFLICT (id), without knowing the id that the database gave the profile.
         IF is_upsert THEN
             NEW.id := stored.id;
         END IF;

@@ -27,3 +27,10 @@ INSERT INTO community_profiles (display_name) VALUES ('Dana') ON CONFLICT (id) D
 SELECT test.be('none');
 SELECT test.equal(array_agg(display_name || ':' || bio ORDER BY user_id), '{Ada:Clinics,Ada:,Ada:Cars,Dana:}')
 FROM public.badges JOIN community_profiles ON id = profile_id;
+
+-- The client that chose an id for its first upsert sends that id again.
+SELECT test.be(2);
+SELECT format($$INSERT INTO community_profiles (id, bio) VALUES (test.id(2), %L) ON CONFLICT (id) DO UPDATE SET id = excluded.id, bio = excluded.bio$$, bio)
+FROM unnest('{Boats,Bikes}'::text[]) AS bio \gexec
+SELECT test.be('none');
+SELECT test.equal(array_agg(bio), '{Bikes}') FROM public.badges JOIN community_profiles ON id = profile_id WHERE user_id = test.id(2);
