@@ -32,10 +32,11 @@ const COPYING: [(&str, &str); 3] = [
     ("record_staff_action", "audit_logs"),
 ];
 
-/// The forum's functions that show a table's rows, each with that table. They assume the module's
-/// policies, and most call a SECURITY DEFINER helper that bypasses the application's own. So they
-/// are withheld while the table is closed.
-const READING: [(&str, &str); 7] = [
+/// The functions that show a table's rows, each with that table. They assume the module's policies,
+/// and most bypass the application's own through SECURITY DEFINER. So they are withheld while the
+/// table is closed.
+const READING: [(&str, &str); 8] = [
+    ("colleagues", "profiles"),
     ("download_resource", "community_resources"),
     ("feed", "community_posts"),
     ("search_forum", "community_post_replies"),
