@@ -8,6 +8,7 @@ superusers included, can write every column, and so can the table's triggers. On
 
 A client's UPDATE that changes a primary key of one column fails, unless `maintained` or `server` lists it. An upsert by another
 unique key can send a new value, which is ignored. An upsert on a `maintained` or `server` key finds its row, if the client can read it.
+With a BEFORE INSERT trigger of yours, one on a composite or partial key fails with 23505, unless that trigger has to fill the column.
 A generated column may be listed; PostgreSQL itself keeps clients from writing it.
 
 If a protected column is dropped or renamed, a later column with its name is protected too.

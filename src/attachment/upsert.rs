@@ -22,10 +22,9 @@ pub fn repeats_stored_value(table: Oid, column: StoredColumn, new: &TriggerTuple
     !readable_conflicts(table, new, ConflictSearch::SameValue(column)).is_empty()
 }
 
-/// Returns the columns of the unique indexes that include one of `columns`, and in which `new`
-/// conflicts with a stored row. That row is locked, so that the conflict still exists when
-/// PostgreSQL looks for it, and `new` cannot be inserted.
-pub fn lock_conflicts(table: Oid, columns: &[i16], new: &TriggerTuple) -> Vec<i16> {
+/// Returns the conflicts of `new` in the unique indexes that include one of `columns`. Their stored
+/// rows are locked, so that no other transaction ends a conflict before PostgreSQL looks for it.
+pub fn lock_conflicts(table: Oid, columns: &[i16], new: &TriggerTuple) -> Vec<Conflict> {
     loop {
         pgrx::check_for_interrupts!();
         let search = || readable_conflicts(table, new, ConflictSearch::KeysWith(columns));
@@ -33,7 +32,7 @@ pub fn lock_conflicts(table: Oid, columns: &[i16], new: &TriggerTuple) -> Vec<i1
         // Search again if another transaction has changed or deleted a row meanwhile.
         let lock = |conflict: &Conflict| row_lock::lock_if_unchanged(table, conflict.row);
         if conflicts.iter().all(lock) {
-            return conflicts.into_iter().flat_map(|one| one.columns).collect();
+            return conflicts;
         }
     }
 }
@@ -58,7 +57,7 @@ fn readable_conflicts(table: Oid, new: &TriggerTuple, search: ConflictSearch) ->
     // found".
     let find = || unique_conflict::find(new, search);
     let mut conflicts = attempt_unless_locked(find).unwrap_or_default();
-    conflicts.retain(|Conflict { row, columns }| {
+    conflicts.retain(|Conflict { row, columns, .. }| {
         sources.iter().any(|source| {
             may_read(*source, columns)
                 && (!catalog::is_row_security_active(*source)

@@ -13,6 +13,9 @@ errors! {
     has_function(column: &str, table: &str, function: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "column \"{column}\" of {table} cannot be changed directly",
         "Call {function}.";
+    uncertain_conflict(column: &str, table: &str) ERRCODE_UNIQUE_VIOLATION,
+        "a new row of {table} repeats a unique key with the protected column \"{column}\"",
+        "Save an existing row with UPDATE, and insert a new one without {column}.";
     not_a_trigger() ERRCODE_FEATURE_NOT_SUPPORTED,
         "protect_row can only be called as a trigger",
         "Call protect_columns.";

@@ -22,6 +22,7 @@ use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, lookup, triggers};
 use crate::pg::rows::column_default::{ColumnDefault, DefaultEvaluator, OwnMemory};
 use crate::pg::rows::row::{StoredColumn, TriggerTuple, is_same};
+use crate::pg::rows::unique_conflict::Conflict;
 use crate::pg::rows::upsert::WriteKind;
 use crate::pg::rows::{partition_move, unique_conflict};
 use crate::pg::writer;
@@ -55,6 +56,8 @@ struct ProtectedTable {
     key: Option<ProtectedColumn>,
     /// The numbers of the columns on which an upsert can find a conflict.
     unique_columns: Vec<i16>,
+    /// The application has a BEFORE INSERT trigger, which can still change a new row.
+    has_later_trigger: bool,
     /// The memory context of the columns' default expressions. Declared last, so that it is dropped
     /// after the fields that point into it.
     _memory: OwnMemory,
@@ -64,6 +67,7 @@ struct ProtectedColumn {
     name: String,
     stored: StoredColumn,
     is_timestamp: bool,
+    is_required: bool,
     default: ColumnDefault,
 }
 
@@ -143,6 +147,7 @@ impl ProtectedTable {
         ProtectedTable {
             is_superseded: order::is_superseded(trigger.name().unwrap_or_default(), relation.oid()),
             unique_columns: unique_conflict::key_columns(relation),
+            has_later_trigger: triggers::may_fill_new_rows(&[relation.oid()]),
             tables: oids,
             origin,
             owner: catalog::owner(&catalog::open(origin)),
@@ -196,16 +201,44 @@ impl ProtectedTable {
 
         // Keep a key with which the row conflicts, because it is then never inserted. Resetting one
         // key can end the conflict of another, so search until all remaining ones conflict.
+        let mut refused = None;
         while !keys.is_empty() {
             let numbers: Vec<_> = keys.iter().map(|(stored, _)| stored.number).collect();
-            let found = upsert::lock_conflicts(self.tables[0], &numbers, new);
-            let unknown = keys.extract_if(.., |(stored, _)| !found.contains(&stored.number));
+            let (lasting, uncertain): (Vec<_>, Vec<_>) =
+                upsert::lock_conflicts(self.tables[0], &numbers, new)
+                    .into_iter()
+                    .partition(|conflict| self.is_lasting(conflict));
+            let has =
+                |all: &[Conflict], number| all.iter().any(|one| one.columns.contains(&number));
+            let unknown = keys.extract_if(.., |(stored, _)| !has(&lasting, stored.number));
             let unknown: Vec<_> = unknown.collect();
             if unknown.is_empty() {
                 break;
             }
             new.replace(&unknown);
+
+            // A required column without a default is left to the trigger, which must fill it.
+            refused = refused.or(self.ignored_columns(is_service).find(|column| {
+                let number = column.stored.number;
+                has(&uncertain, number)
+                    && !has(&lasting, number)
+                    && numbers.contains(&number)
+                    && !(column.is_required && new.value(column.stored).is_none())
+            }));
         }
+
+        // Without its key, an upsert would insert a duplicate, unless another key finds the row.
+        if let Some(column) = refused
+            && upsert::lock_conflicts(self.tables[0], &self.unique_columns, new).is_empty()
+        {
+            error::raise(errors::uncertain_conflict(&column.name, &self.name));
+        }
+    }
+
+    /// Returns false if a later trigger could end the conflict through another column, and so store
+    /// the client's key. One that sets `slug` does that to a conflict on `(author_id, slug)`.
+    fn is_lasting(&self, conflict: &Conflict) -> bool {
+        !self.has_later_trigger || conflict.columns.len() == 1 && !conflict.is_partial
     }
 
     fn keep_old_values(
@@ -291,6 +324,7 @@ impl ProtectedColumn {
         let base_type = catalog::base_type(column.type_oid);
         column.generated.is_none().then(|| ProtectedColumn {
             is_timestamp: [pg_sys::TIMESTAMPTZOID, pg_sys::TIMESTAMPOID].contains(&base_type),
+            is_required: column.refuses_null(),
             default: memory.within(|| ColumnDefault::of(tables, &name)),
             stored: catalog::stored_column(&column),
             name,

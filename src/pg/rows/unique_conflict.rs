@@ -35,6 +35,7 @@ pub struct Conflict {
     pub row: pg_sys::ItemPointerData,
     /// The columns that were compared: those of the index, and that of `SameValue`.
     pub columns: Vec<i16>,
+    pub is_partial: bool,
 }
 
 /// Returns the columns that the valid, non-deferrable unique indexes of the trigger's table use.
@@ -219,6 +220,7 @@ unsafe fn search(
         is_found.then(|| Conflict {
             row: (*stored).tts_tid,
             columns: used,
+            is_partial: !(*info).ii_Predicate.is_null(),
         })
     }
 }
