@@ -40,6 +40,9 @@ ALTER TABLE posts DROP CONSTRAINT posts_site_number_fkey;
 SELECT test.equal(chosen_key(columns, '{site}'), expected, columns)
 FROM (VALUES ('id serial PRIMARY KEY', 'id'), ('id serial PRIMARY KEY, name text UNIQUE, UNIQUE (id, name)', 'id'),
              ('id serial PRIMARY KEY, site bigint UNIQUE', $$'id' or 'site'$$), ('id uuid PRIMARY KEY, site int UNIQUE', $$'site'$$)) AS tables (columns, expected);
+SELECT test.equal(chosen_key('id serial PRIMARY KEY, site int UNIQUE DEFERRABLE', '{site}'), $$'id' or 'site'$$, 'a deferrable key');
+SELECT test.equal(chosen_key('id serial PRIMARY KEY, site int, deleted_at date', '{site}',
+                             'CREATE UNIQUE INDEX ON stats (site) WHERE deleted_at IS NULL'), $$'id' or 'site'$$, 'a partial key');
 
 -- A copy without parent_key would compare threads.id with the link's own id.
 CREATE TABLE threads (id int PRIMARY KEY, is_live boolean);
