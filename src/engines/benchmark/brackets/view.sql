@@ -21,9 +21,13 @@ ranked AS (
 community_core_brackets AS MATERIALIZED (
     SELECT <keys> sum(people)::bigint / <band> * <band> AS contributors,
            round(sum(people * (low + high) / 2) / sum(people), <scale>) AS average,
-           round(avg(low + middle * (high - low)) FILTER (WHERE middle BETWEEN 0 AND 1), <scale>) AS median,
-           round(avg(low + first * (high - low)) FILTER (WHERE first BETWEEN 0 AND 1), <scale>) AS p25,
-           round(avg(low + third * (high - low)) FILTER (WHERE third BETWEEN 0 AND 1), <scale>) AS p75,
+           -- A quantile keeps two digits of its own bracket's width. One large value would otherwise round it to 0.
+           round(avg(low + middle * (high - low)) FILTER (WHERE middle BETWEEN 0 AND 1),
+                 greatest(<scale>, 1 - floor(log(min(high - low) FILTER (WHERE middle BETWEEN 0 AND 1)))::integer)) AS median,
+           round(avg(low + first * (high - low)) FILTER (WHERE first BETWEEN 0 AND 1),
+                 greatest(<scale>, 1 - floor(log(min(high - low) FILTER (WHERE first BETWEEN 0 AND 1)))::integer)) AS p25,
+           round(avg(low + third * (high - low)) FILTER (WHERE third BETWEEN 0 AND 1),
+                 greatest(<scale>, 1 - floor(log(min(high - low) FILTER (WHERE third BETWEEN 0 AND 1)))::integer)) AS p75,
            -- Both reasons for hiding a row count people, because amounts would reveal exact values.
            10 * sum(beyond) > sum(everybody) AS is_beyond_edges,
            NOT <is_even> AND sum(people * (high - low)) > 0.22 * abs(sum(people * (low + high))) AS has_wide_brackets

@@ -1,0 +1,18 @@
+-- modules: none
+-- The default brackets grow with the values, so one large value widens the mean bracket of its group.
+\ir ../brackets.sql
+SET jit = off;
+TRUNCATE users;
+INSERT INTO users SELECT n, 3000 + 50 * n, 'Oslo', true FROM generate_series(1, 20) AS n;
+INSERT INTO users VALUES (21, 50000000, 'Oslo', true);
+SELECT brackets(edges => NULL);
+SELECT test.holds(abs(min(median) - 3550) <= 355, 'the median of a bracket view') FROM ranges;
+
+DROP VIEW ranges;
+BEGIN;
+SELECT community_core.benchmark_table('pay', 'users', 'id', 'salary', 'shares');
+SELECT community_core.set_option('pay', 'brackets', 'on');
+COMMIT;
+SELECT test.holds(abs(min(median) - 3550) <= 355, 'the median of the option') FROM pay;
+SET request.jwt.claims = '{"sub": "1"}';
+SELECT test.equal(min(position), 'bottom quarter', 'the position of the smallest value') FROM community_core.benchmark_position('pay');
