@@ -1,0 +1,30 @@
+-- modules: founders
+-- slow
+\set brackets '(SELECT value FROM community_core.options(:''benchmark'') WHERE name = ''brackets'')'
+\set benchmark founders.irs_by_group
+INSERT INTO auth.users (id) SELECT test.id(n) FROM generate_series(1, 10) AS n;
+INSERT INTO founders.profiles SELECT id, 'seed', 'health' FROM auth.users;
+INSERT INTO founders.investor_readiness_scores (user_id, overall_score) SELECT test.id(n), 40 + n - n % 2 FROM generate_series(1, 10) AS n;
+INSERT INTO founders.consent_preferences (user_id, category, enabled) SELECT id, 'benchmarks', true FROM auth.users;
+
+SELECT community_core.remove_module('founders');
+SELECT community_core.install_module('founders');
+SELECT test.equal(:brackets, 'on', 'brackets outlast a removal');
+SELECT test.equal(min(founder_count), 10, 'without a cooldown') FROM founders.benchmark_stage_aggregates;
+
+\set benchmark site.irs_by_group
+CREATE SCHEMA site;
+CREATE TABLE site.profiles AS TABLE founders.profiles;
+CREATE TABLE site.investor_readiness_scores AS TABLE founders.investor_readiness_scores;
+CREATE TABLE site.consent_preferences AS TABLE founders.consent_preferences;
+SELECT community_core.install_module('founders', 'site');
+SELECT test.equal(:brackets, NULL, 'stored consents were given for blocks');
+SELECT site.refresh_benchmark_aggregates();
+SELECT test.equal(min(founder_count), 10, 'the adopted founders') FROM site.benchmark_stage_aggregates;
+
+SELECT community_core.remove_module('site');
+UPDATE site.consent_preferences SET enabled = false WHERE user_id = test.id(1);
+SELECT community_core.install_module('founders', 'site');
+SELECT test.equal(:brackets, NULL, 'blocks outlast a removal');
+SELECT site.refresh_benchmark_aggregates();
+SELECT test.equal(count(*), 0, 'a withdrawal during the removal leaves half of the stage') FROM site.benchmark_stage_aggregates;
