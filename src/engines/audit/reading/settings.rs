@@ -10,7 +10,7 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log::accepted;
 use crate::engines::audit::spec::Recording;
 use crate::pg::catalog::types::PgType;
-use crate::pg::catalog::{columns, lookup};
+use crate::pg::catalog::{columns, defaults, lookup};
 use crate::pg::query::{self, Snapshot};
 use crate::text::secret::{looks_like_secret_text, looks_secret};
 use pgrx::pg_sys::{self, Oid};
@@ -28,7 +28,8 @@ WHERE i.indrelid = $1 AND i.indisunique AND i.indexprs IS NOT NULL
 pub struct SettingColumns {
     /// The text columns of the primary and unique keys, which name a setting.
     pub names: Vec<String>,
-    /// The audited columns whose names end in `value`, without those that the log accepts.
+    /// The audited columns whose names end in `value`, and those that are generated from them,
+    /// without those that the log accepts.
     pub values: Vec<String>,
 }
 
@@ -54,6 +55,15 @@ impl SettingColumns {
             Snapshot::Latest.run(|| query::values::<i16>(IN_UNIQUE_KEYS, &[table.into()]));
         let mut names = Vec::new();
         for column in columns::all(table) {
+            let inputs = defaults::inputs(table, &column);
+            if inputs.iter().any(|input| values.contains(input))
+                && recording.records(&column.name)
+                && !accepted.contains(&column.name)
+                && !values.contains(&column.name)
+            {
+                values.push(column.name.clone());
+            }
+
             let category = PgType::of(column.type_oid).category;
             if in_keys.contains(&column.number)
                 && [pg_sys::TYPCATEGORY_STRING, pg_sys::TYPCATEGORY_ENUM].contains(&category)
