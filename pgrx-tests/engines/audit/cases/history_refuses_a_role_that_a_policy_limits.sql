@@ -22,8 +22,17 @@ SELECT test.fails('SELECT ' || call, '42501', 'row-level security limits') FROM 
     $$audit_history('documents', '2')$$, $$audit_row_at('documents', '2', now())$$, $$audit_feed('documents')$$]) call;
 SELECT test.equal(array_agg(table_name), '{public.countries}') FROM audit_feed('public_audit.audit_log');
 SELECT test.equal(count(*), 1, 'changes of an open table') FROM audit_history('countries', '1');
+SELECT test.equal(count(*), 1, 'past rows of an open table') FROM audit_table_at('countries', now());
+SELECT test.equal(count(*), 0, 'differences in an open table') FROM verify_recording('countries');
+SELECT test.fails($$SELECT audit_table_at('documents', now())$$, '42501');
 
 RESET ROLE;
+CREATE POLICY closed ON countries AS RESTRICTIVE TO :"staff" USING (id > 1);
+SET ROLE :"web";
+SELECT test.fails($$SELECT audit_table_at('countries', now())$$, '42501');
+RESET ROLE;
+DROP POLICY closed ON countries;
+
 SELECT set_option('public_audit.audit_log', 'accepted', :'staff');
 SET ROLE :"web";
 SELECT test.equal(audit_row_at('documents', '2', now()) ->> 'title', 'Takeover');

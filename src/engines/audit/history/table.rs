@@ -160,14 +160,21 @@ impl Iterator for MergeJoin {
     }
 }
 
+/// Checks whether the caller may read table $1, and whether its policies may hide rows. A policy
+/// USING (true) shows all rows, unless a restrictive one applies too.
 const ACCESS: &str = "
-SELECT has_table_privilege(oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE'), row_security_active(oid)
+SELECT has_table_privilege(oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE'),
+       row_security_active(oid) AND (
+           SELECT bool_and(polpermissive) AND bool_or(pg_get_expr(polqual, polrelid) = 'true') FROM pg_policy
+           WHERE polrelid = $1 AND polcmd IN ('r', '*')
+             AND EXISTS (SELECT FROM unnest(polroles) role WHERE role = 0 OR pg_has_role(role, 'USAGE'))) IS NOT TRUE
 FROM pg_class WHERE oid = $1";
 
 /// Returns an error if the caller lacks the privileges to read the table, or if row-level security
-/// applies to the caller.
+/// may hide rows from the caller.
 fn access_error(table: Oid) -> Option<ErrorReport> {
-    let access = query::rows(ACCESS, &[table.into()], |row| (row.get(1), row.get(2)));
+    let read = || query::rows(ACCESS, &[table.into()], |row| (row.get(1), row.get(2)));
+    let access = Snapshot::Latest.run(read);
     match access.first() {
         Some((Some(true), Some(false))) => None,
         Some((Some(true), _)) => Some(error::audit::filtered_rows(&table_name(table))),
