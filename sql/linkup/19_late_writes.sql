@@ -2,6 +2,29 @@
 -- such as Twilio's status callback, a farewell text or Stripe's last invoice. The write succeeds
 -- without that data, because a provider would repeat a refused webhook for days.
 
+-- The links to Stripe's customers are deleted with the row of their user, often seconds before
+-- Stripe reports the end of the subscription and of the customer.
+CREATE TABLE @private@.erased_stripe_customers (
+    stripe_customer_id text NOT NULL,
+    CONSTRAINT erased_stripe_customers_pkey PRIMARY KEY (stripe_customer_id)
+);
+COMMENT ON TABLE @private@.erased_stripe_customers IS
+    'The Stripe customers of erased users whose row in users was deleted.';
+
+CREATE OR REPLACE FUNCTION @private@.remember_erased_customers() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    INSERT INTO @private@.erased_stripe_customers (stripe_customer_id)
+    SELECT c.stripe_customer_id FROM @private@.all_stripe_customers c WHERE c.user_id = OLD.id
+    ON CONFLICT DO NOTHING;
+    RETURN OLD;
+END;
+$$;
+COMMENT ON FUNCTION @private@.remember_erased_customers() IS
+    'Internal. Trigger: keeps the ids of a user''s Stripe customers when the row of the user is deleted.';
+CREATE OR REPLACE TRIGGER users_remember_erased_customers BEFORE DELETE ON users
+    FOR EACH ROW EXECUTE FUNCTION @private@.remember_erased_customers();
+
 CREATE OR REPLACE FUNCTION @private@.user_of_row(relation name, user_column text, fields jsonb)
 RETURNS uuid
 LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
@@ -53,6 +76,17 @@ BEGIN
     SELECT 'deleted:' || u.id INTO gone FROM @schema@.users u WHERE u.id = person AND u.state = 'deleted';
     -- The address still shows the erasure after the row of users is deleted.
     gone := coalesce(gone, substring(former ->> address FROM '^deleted:.*'), substring(written ->> address FROM '^deleted:.*'));
+    -- So do an event's message and its customer, unless that belongs to another user by now.
+    IF gone IS NULL AND TG_TABLE_NAME = 'message_events' THEN
+        SELECT substring(CASE m.direction WHEN 'in' THEN m.from_e164 ELSE m.to_e164 END FROM '^deleted:.*') INTO gone
+        FROM @schema@.sms_messages m
+        WHERE m.twilio_message_sid = coalesce(NEW.payload ->> 'MessageSid', NEW.payload ->> 'SmsSid') AND NEW.user_id IS NULL;
+    ELSIF gone IS NULL AND TG_TABLE_NAME = 'stripe_events' THEN
+        SELECT 'deleted:' INTO gone FROM @private@.erased_stripe_customers c
+        WHERE c.stripe_customer_id IN (NEW.payload #>> '{data,object,customer}', NEW.payload #>> '{data,previous_attributes,customer}',
+                                       NEW.payload #>> '{data,object,id}')
+          AND NOT EXISTS (SELECT FROM @schema@.users u WHERE u.id = person);
+    END IF;
     IF gone IS NULL THEN
         RETURN NEW;
     END IF;

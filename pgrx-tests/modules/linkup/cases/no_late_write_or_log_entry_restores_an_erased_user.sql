@@ -13,6 +13,7 @@ WHERE CASE WHEN relkind = 'r' AND relnamespace::regnamespace::text LIKE 'linkup%
 CREATE FUNCTION test.event(type text, object text) RETURNS text RETURN format(
     $$SELECT linkup.ingest_stripe_event(%L, %1$L, '{"created": 1, "data": {"object": {"name": "Zebulon", %s}}}'); $$, type, object);
 \set erase 'SELECT test.be(''service_role''); SELECT delete_user(test.id(2)); '
+\set remove 'DELETE FROM users WHERE id = test.id(2); '
 \set queue 'SELECT linkup.enqueue_sms(''bye'', test.id(2), ''+12025550102'', ''farewell'', ''\\x01'', NULL, NULL); '
 \set claim :queue 'SELECT claim_sms_jobs(1); '
 \set finish 'SELECT finish_sms_job(id, 1, ''SM1'') FROM sms_outbound_jobs; '
@@ -25,7 +26,11 @@ INSERT INTO test.causes SELECT unnest(ARRAY[
     :'claim' || :'finish' || :'erase' || :'callback' || :'callback',
     :'claim' || :'erase' || :'finish' || :'callback',
     :'claim' || :'erase' || :'callback' || :'finish',
-    :'claim' || :'finish' || :'erase' || 'DELETE FROM users WHERE id = test.id(2); ' || :'callback' || :'callback',
+    :'claim' || :'finish' || :'erase' || :'remove' || :'callback' || :'callback',
+    :'claim' || :'finish' || :'erase' || :'remove'
+        || $$INSERT INTO message_events (event_type, payload) VALUES ('status', '{"MessageSid": "SM1", "To": "+12025550102"}')$$,
+    :'erase' || :'remove' || test.event('customer.deleted', '"id": "cus_2"'),
+    $$SELECT link_stripe_customer(test.id(2), 'cus_3'); $$ || :'erase' || :'remove' || test.event('invoice.paid', '"customer": "cus_3"'),
     replace(:'claim', 'test.id(2)', 'NULL') || :'erase' || replace(:'queue', 'test.id(2)', 'NULL') || :'finish' || :'callback',
     :'claim' || :'finish' || :'erase' || $$INSERT INTO message_events (event_type, payload) VALUES ('status', '{"MessageSid": "SM1", "To": "+12025550102"}')$$,
     :'claim' || :'erase' || $$UPDATE sms_outbound_jobs SET status = 'pending', last_error = '+12025550102 is unreachable'$$,
@@ -49,7 +54,9 @@ INSERT INTO test.causes SELECT unnest(ARRAY[
       SELECT community_core.apply_retention_batch('user_strikes', 'delete_created_at', 9, now(), gen_random_uuid())$$
 ]), '- | -';
 INSERT INTO test.causes VALUES (:'erase' || test.event('invoice.paid', '"customer": "cus_3"'), 'stripe_events | -'),
-                               (:'erase' || test.event('customer.created', '"id": "cus_3"'), 'stripe_events | -');
+                               (:'erase' || test.event('customer.created', '"id": "cus_3"'), 'stripe_events | -'),
+                               (:'erase' || :'remove' || $$SELECT link_stripe_customer(test.id(3), 'cus_2'); $$
+                                    || test.event('invoice.paid', '"customer": "cus_2"'), 'stripe_events | -');
 CALL test.check_causes();
 
 -- An erasure by an admin logs no text, even before the log itself is erased.
