@@ -32,6 +32,7 @@ INSERT INTO test.causes VALUES
     (:'import' || :'longer' || $$CALL test.stripe('year', 'canceled'); $$ || :'cancels', '- | 1a'),
     (:'import' || $$CALL test.stripe('year', 'canceled')$$, '- | 1year'),
     (:'bare' || :'abandons', '1stripe | 1active'),
+    (:'bare' || $$CALL test.stripe('a', 'incomplete_expired')$$, '1stripe | 1active'),
     (:'bare' || :'pays' || :'cancels', '- | 1a'),
     (:'pays' || :'relink', '2stripe | 1none 2a'),
     (:'pays' || 'UPDATE stripe_customers SET user_id = test.id(2)', '2stripe | 1none 2a'),
