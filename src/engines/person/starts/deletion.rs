@@ -371,12 +371,18 @@ fn delay_of(source: &DeletedFrom, job: &Job) -> Option<i64> {
 
 /// Returns the deleted people for whom `erase_person` was called, and whose erasure therefore does
 /// not wait. A call that found no row in an earlier transaction was about a previous holder of the id.
+/// For a marked person only this transaction counts, because a deadline stores the same state.
 fn requested_ids(people: Oid, deleted: &[Deleted]) -> HashSet<String> {
+    let marked = deleted
+        .iter()
+        .filter(|one| one.removal == Removal::DeletionOfMarked);
+    let marked: HashSet<_> = marked.map(|one| &one.id).collect();
     let ids = deleted.iter().map(|one| one.id.clone()).collect();
     let mut stored = queued::of_people(people, ids);
     stored.retain(|erasure| {
         let is_recent = erasure.erased_at.into_inner() == transaction::start();
-        (erasure.row_stays || is_recent) && erasure.state != ErasureState::Waiting
+        let was_requested = erasure.row_stays && !marked.contains(&erasure.id);
+        (was_requested || is_recent) && erasure.state != ErasureState::Waiting
     });
     stored.into_iter().map(|erasure| erasure.id).collect()
 }
