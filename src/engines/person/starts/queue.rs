@@ -273,12 +273,16 @@ fn search_table(stored: &[QueuedErasure]) {
         run(first_search, &stored);
         queue::people::finish(people, ids(&stored), false);
     } else {
-        resume_unfinished(&links, &key, &stored);
         let (of_marked, others): (Vec<_>, Vec<_>) = stored
             .iter()
             .partition(|erasure| marked.contains(&erasure.id));
-        repeat(&links, &key, &others, None);
-        repeat(&links, &key, &of_marked, Some(first_search.delay_of_mark()));
+        for (group, delay) in [
+            (others, None),
+            (of_marked, Some(first_search.delay_of_mark())),
+        ] {
+            resume_unfinished(&links, &key, &group, delay);
+            repeat(&links, &key, &group, delay);
+        }
     }
 
     if !marked.is_empty() {
@@ -301,7 +305,14 @@ fn run<'a>(mut job: Job<'a>, stored: &'a [&'a QueuedErasure]) -> bool {
 }
 
 /// Repeats the first searches that have failed in part, or whose open questions have changed.
-fn resume_unfinished(links: &[Link], key: &ColumnRef, stored: &[&QueuedErasure]) {
+/// `delay_of_mark` is set for marked people. Their search includes the late writes that have waited
+/// for that time, because these were examined with the same gaps.
+fn resume_unfinished(
+    links: &[Link],
+    key: &ColumnRef,
+    stored: &[&QueuedErasure],
+    delay_of_mark: Option<i64>,
+) {
     let questions = LazyCell::new(|| gaps::digest(key.table));
     let mut by_time = BTreeMap::<_, Vec<_>>::new();
     for erasure in stored {
@@ -314,7 +325,10 @@ fn resume_unfinished(links: &[Link], key: &ColumnRef, stored: &[&QueuedErasure])
 
     for (until, erasures) in by_time {
         let mut job = Job::new(links, key.clone(), Reason::Deletion);
-        job.discovery.until = until;
+        match delay_of_mark.map(|delay| transaction::start() - delay) {
+            Some(waited) if waited > until => job.spare_writes_since(waited),
+            _ => job.discovery.until = until,
+        }
         run(job, &erasures);
     }
 }
