@@ -119,7 +119,11 @@ impl LogCopies {
             return LogCopies::default();
         }
 
-        let audited = AuditedTable::tables();
+        let mut audited = AuditedTable::tables();
+        // A default does not overrule the option of a table that a cascade reaches.
+        if is_default {
+            audited.retain(|table| ERASE_LOG.value(*table).as_deref() != Some("off"));
+        }
         let mut cascades = Vec::new();
         if policy.spec.deletes_rows() && !audited.is_empty() {
             let owner = Table::existing(policy.table).owner;
