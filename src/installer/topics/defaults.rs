@@ -7,6 +7,7 @@
 //! With the line `-- Only in a new installation.`, not even a repair that creates the table again
 //! applies the default.
 
+use crate::attachment::module_script::RunningScript;
 use crate::engines::benchmark::brackets;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, Touched};
 use crate::installer::compare::kind::ObjectKind;
@@ -19,6 +20,7 @@ use crate::sql_files;
 /// Applies the defaults of new tables, and restores those that `remove_module` has stored. `before`
 /// describes the schema before this installation, and `is_new` is false if it had the module then.
 pub fn apply(module: &Module, schema: &str, before: &SchemaDescription, is_new: bool) {
+    let _running = RunningScript::start();
     let kept = objects(schema, ObjectOrigin::Kept);
     for (trigger, script) in defaults(module) {
         if catalog::find(schema, &trigger.relation).is_none() {
