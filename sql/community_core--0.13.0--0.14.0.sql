@@ -35,7 +35,6 @@ BEGIN
 END
 $$;
 SELECT pg_catalog.set_config('search_path', '@extschema@, pg_temp', true);
-ALTER ROUTINE @extschema@.undo_changes("target" regclass, "entry" text, "context" text, "keep_later" text[], "skip" text[]) RENAME TO "undo_changes replaced";
 CREATE OR REPLACE FUNCTION audit_after_ddl(target regclass) RETURNS void
 LANGUAGE c AS 'MODULE_PATHNAME', 'audit_after_ddl_wrapper';
 COMMENT ON FUNCTION audit_after_ddl(regclass) IS 'Removed. Use seal_audit_shape.';
@@ -554,6 +553,7 @@ superusers included, can write every column, and so can the table's triggers. On
 
 A client's UPDATE that changes a primary key of one column fails, unless `maintained` or `server` lists it. An upsert by another
 unique key can send a new value, which is ignored. An upsert on a `maintained` or `server` key finds its row, if the client can read it.
+With a BEFORE INSERT trigger of yours, one on a composite or partial key fails with 23505, unless that trigger has to fill the column.
 A generated column may be listed; PostgreSQL itself keeps clients from writing it.
 
 If a protected column is dropped or renamed, a later column with its name is protected too.
@@ -1828,4 +1828,3 @@ BEGIN
 END
 $$;
 SELECT @extschema@.upgrade_modules();
-DROP ROUTINE @extschema@."undo_changes replaced"("target" regclass, "entry" text, "context" text, "keep_later" text[], "skip" text[]);

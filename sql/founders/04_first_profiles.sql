@@ -63,7 +63,7 @@ CREATE OR REPLACE TRIGGER consent_preferences_create_profile
 CREATE OR REPLACE FUNCTION @private@.note_upsert() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    PERFORM set_config(format('founders.statement_%s_%s', TG_RELID, pg_trigger_depth()), TG_OP, true);
+    PERFORM set_config(format('profile_upsert.statement_%s_%s', TG_RELID, pg_trigger_depth()), TG_OP, true);
     RETURN NULL;
 END;
 $$;
@@ -96,7 +96,7 @@ LANGUAGE plpgsql SECURITY DEFINER
 SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
 DECLARE
     is_upsert CONSTANT boolean :=
-        current_setting(format('founders.statement_%s_%s', TG_RELID, pg_trigger_depth()), true) IS NOT DISTINCT FROM 'UPDATE';
+        current_setting(format('profile_upsert.statement_%s_%s', TG_RELID, pg_trigger_depth()), true) IS NOT DISTINCT FROM 'UPDATE';
     stored    record;
     metadata  jsonb;
 BEGIN

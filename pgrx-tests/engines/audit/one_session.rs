@@ -87,7 +87,8 @@ mod tests {
         assert_eq!(wrong, "");
         let wrong = text(
             "SELECT count(*)::text FROM zoo.log l FULL JOIN zoo.animals beast ON l.record_id = beast.id::text
-             WHERE l.new_data IS DISTINCT FROM to_jsonb(beast) OR l.new_data::text <> to_jsonb(beast)::text
+             WHERE l.new_data - '' IS DISTINCT FROM to_jsonb(beast) OR (l.new_data - '')::text <> to_jsonb(beast)::text
+                OR (l.new_data ? '') <> (beast.id = 7)
                 OR l.old_data IS NOT NULL OR l.action <> 'INSERT' OR l.table_name <> 'copy'
                 OR l.user_id <> '22222222-2222-4222-8222-222222222222' OR l.role <> current_user",
         );

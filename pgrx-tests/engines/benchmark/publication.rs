@@ -186,17 +186,20 @@ mod tests {
     fn a_score_without_a_time_counts_only_where_there_is_none_with_one() {
         community(&[50, 60, 70, 80]);
         run("SELECT join_in(4, 'seed', 'fintech', NULL);
-             INSERT INTO scores VALUES (person(4), 10, NULL), (person(4), 40, NULL), (person(0), 100, NULL)");
+             INSERT INTO scores VALUES (person(4), 40, NULL), (person(0), 100, NULL)");
         refresh();
         assert_eq!(published(), "seed 5 60");
     }
 
     #[pg_test]
-    fn of_two_scores_of_one_moment_the_larger_counts() {
+    fn of_different_scores_of_one_moment_none_counts() {
         community(&[50, 60, 70, 80]);
         run("SELECT join_in(4, 'seed', 'fintech', NULL);
              INSERT INTO scores VALUES (person(4), 40, '2020-01-02'), (person(4), 90, '2020-01-02'),
                                        (person(4), 20, '2020-01-02'), (person(4), 100, '2020-01-01')");
+        refresh();
+        assert_eq!(published(), "nothing");
+        run("UPDATE scores SET overall_score = 90 WHERE user_id = person(4)");
         refresh();
         assert_eq!(published(), "seed 5 70");
     }

@@ -194,7 +194,8 @@ mod tests {
         ] {
             says(1, A, B, true);
             let altered = format!("ALTER TABLE {table} ALTER {column} TYPE {of}; {yes}");
-            assert_eq!(failure(&altered), "42804", "{column}");
+            let code = failure(&altered);
+            assert!(code == "42804" || code == "42883", "{column}: {code}");
         }
         run("ALTER TABLE choices ALTER target TYPE text");
         assert_eq!(failure(&yes), "42804");

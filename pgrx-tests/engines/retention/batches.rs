@@ -317,7 +317,7 @@ fn a_superuser_who_applies_policies_runs_nothing_of_their_owners_in_his_own_name
     let policy = |n: i32| {
         format!(
             "SELECT community_core.create_retention_policy('letters', 'made_at', '1 day', 'delete',
-                 condition => 'public.lay_bait({n})')"
+                 condition => 'public.lay_bait({n})', name => 'baited')"
         )
     };
     let in_his_name = "SELECT count(*) FROM spied WHERE who = 'postgres'";

@@ -150,12 +150,15 @@ mod tests {
         );
         choose(&linkup, &bob, &ada, true);
         assert_eq!(exchanges(&linkup), "0");
-        // Nor does it come about when the block is taken back, until one of them chooses anew.
+        // Nor does it come about when the block is taken back, until both have chosen anew.
         run_as(ada.signed_in(), "DELETE FROM linkup.user_blocks");
         choose(&linkup, &ada, &bob, true);
         assert_eq!(exchanges(&linkup), "0");
         choose(&linkup, &ada, &bob, false);
         choose(&linkup, &ada, &bob, true);
+        assert_eq!(exchanges(&linkup), "0");
+        choose(&linkup, &bob, &ada, false);
+        choose(&linkup, &bob, &ada, true);
         assert_eq!(exchanges(&linkup), "1");
     }
 
