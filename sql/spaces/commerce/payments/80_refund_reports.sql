@@ -32,6 +32,11 @@ BEGIN
         RAISE EXCEPTION '% is not a part of payment %, which is %', amount, payment_id,
                         coalesce(trim_scale(before.amount) || ' ' || before.currency, 'of an unknown amount')
             USING ERRCODE = 'check_violation', HINT = 'Pass the total refunded so far in the unit of the price, or no amount for a full refund.';
+    -- This may be the late fee of the partial refund, or the refund of the rest.
+    ELSIF refund_id IS NULL AND amount IS NULL AND fee_amount IS NOT NULL
+          AND before.partly_refunded > 0 AND before.refund_id IS NULL AND before.status <> 'refunded' THEN
+        RAISE EXCEPTION 'payment % is partly refunded, and a fee alone does not say whether the rest has gone back', payment_id
+            USING ERRCODE = 'check_violation', HINT = 'Pass the total refunded so far as amount.';
     END IF;
 
     -- A second report of a partial refund may bring only its fee.
@@ -73,7 +78,8 @@ Arguments:
 - fee_amount: The provider's fees for the refunds of this payment. NULL keeps the stored value.
 - amount: The total that has been refunded so far. A late report never lowers it. NULL means all.
 Errors:
-- 23514: The payment is unknown, the amount exceeds it, or the amount or the fee is not valid.
+- 23514: The payment is unknown, the amount exceeds it, the amount or the fee is not valid, or a fee follows a partial refund with neither
+  `refund_id` nor `amount`.
 Example:
 -- As the service:
 SELECT status, partly_refunded FROM report_refund('pi_ticket', 're_1', amount => 5);
