@@ -235,7 +235,7 @@ SELECT community_core.redact_document_text('["Jo"]', '{Jo}', '{}', 'own', '?');
 $$;
 
 COMMENT ON FUNCTION account_identifiers(jsonb) IS
-$$Returns the identifiers in a row of `auth.users`.
+$$Internal. Returns the identifiers in a row of `auth.users`.
 
 Arguments:
 - account: The row, as a document.

@@ -152,7 +152,7 @@ SELECT community_core.drop_retention_policy('magic_links', 'delete_expires_at');
 $$;
 
 COMMENT ON FUNCTION has_retention_policy(regclass, text) IS
-$$Checks whether a table has a retention policy of the given name.
+$$Internal. Checks whether a table has a retention policy of the given name.
 
 Arguments:
 - target: The table. If NULL, the result is NULL.
