@@ -75,6 +75,10 @@ fn a_database_of_9ff1082_keeps_every_row_and_gets_the_present_rules() {
     after.batch_execute(work).expect(work);
     assert_eq!(faults(&mut after), [""; 0]);
     let fresh = Database::with_modules(cluster, "all");
+    // Stored consents were given for blocks, so only a new installation publishes brackets.
+    let blocks = "DROP TRIGGER community_core_options ON founders.irs_by_group;
+                  DROP TRIGGER community_core_options ON founders.irs_by_group_benchmark";
+    fresh.connect().batch_execute(blocks).expect(blocks);
     let [expected, actual] = [&mut fresh.connect(), &mut after].map(|client| {
         let mut lines = rules(client, "SELECT schema FROM community_core.modules()");
         lines.retain(|line| !line.starts_with("comment ") && !line.contains("retention_policy("));

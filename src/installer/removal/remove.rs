@@ -8,6 +8,8 @@
 
 use super::{kept_tables, row_security};
 use crate::engines::audit::log::note;
+use crate::engines::benchmark::objects::name::BenchmarkName;
+use crate::engines::benchmark::setup::predecessors;
 use crate::installer::adoption::adopt::AdoptionState;
 use crate::installer::adoption::{confirmation, moved_columns, superseded};
 use crate::installer::apply::install::{
@@ -220,6 +222,9 @@ fn drop_objects(schema: &str, own: &SchemaDescription, found: &SchemaDescription
         refuse_held_logs(schema, &tables, found);
     }
     announce(schema, &ours, &tables, drop_data);
+    if drop_data && !adopted.is_empty() {
+        remember_publications(schema, &ours);
+    }
     in_schema(schema, || {
         for statement in of_kinds(&[ObjectKind::Trigger, ObjectKind::Policy]) {
             run(&statement, &[]);
@@ -394,6 +399,17 @@ fn announce(
             count(ObjectKind::View),
             count(ObjectKind::Function)
         );
+    }
+}
+
+/// Remembers the columns that the module's benchmarks have published. Adopted tables keep their rows,
+/// so a new installation could otherwise publish them at once, without someone who has withdrawn.
+fn remember_publications(schema: &str, ours: &[&(FactKey, String)]) {
+    let views = ours.iter().filter(|(key, _)| key.kind == ObjectKind::View);
+    let views = views.filter_map(|(key, _)| catalog::find(schema, &key.relation));
+    for name in views.filter_map(BenchmarkName::of_view) {
+        name.owner_switch()
+            .run(|| predecessors::remember_dropped(&name));
     }
 }
 

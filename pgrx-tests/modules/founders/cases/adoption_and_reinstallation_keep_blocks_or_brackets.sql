@@ -28,3 +28,18 @@ SELECT community_core.install_module('founders', 'site');
 SELECT test.equal(:brackets, NULL, 'blocks outlast a removal');
 SELECT site.refresh_benchmark_aggregates();
 SELECT test.equal(count(*), 0, 'a withdrawal during the removal leaves half of the stage') FROM site.benchmark_stage_aggregates;
+
+UPDATE site.consent_preferences SET enabled = true;
+CREATE SCHEMA other;
+CREATE TABLE other.profiles AS TABLE site.profiles;
+CREATE TABLE other.investor_readiness_scores AS TABLE site.investor_readiness_scores;
+CREATE TABLE other.consent_preferences AS TABLE site.consent_preferences;
+SELECT community_core.install_module('founders', 'other');
+SELECT other.refresh_benchmark_aggregates();
+SELECT test.equal(min(founder_count), 10, 'the founders before the data is dropped') FROM other.benchmark_stage_aggregates;
+
+SELECT community_core.remove_module('other', drop_data => true);
+UPDATE other.consent_preferences SET enabled = false WHERE user_id = test.id(1);
+SELECT community_core.install_module('founders', 'other');
+SELECT other.refresh_benchmark_aggregates();
+SELECT test.equal(count(*), 0, 'adopted scores are not published again without one founder') FROM other.benchmark_stage_aggregates;
