@@ -1703,6 +1703,19 @@ Example:
 SELECT community_core.declare_personal_data('notes', 'user_id', exclude => '{id}');
 SELECT column_name, exclude, erasure FROM community_core.personal_data() WHERE table_name = 'public.notes';
 $$;
+COMMENT ON FUNCTION account_identifiers(jsonb) IS
+$$Internal. Returns the identifiers in a row of `auth.users`.
+
+Arguments:
+- account: The row, as a document.
+
+Returns: Each identifier with its kind: name, address, unconfirmed address or number.
+
+Errors: None.
+
+Example:
+SELECT * FROM community_core.account_identifiers('{"email": "ada@example.org"}');
+$$;
 COMMENT ON FUNCTION create_retention_policy(regclass, text, interval, text, jsonb, regclass, text, text, text) IS
 $$Creates a policy that deletes, clears, anonymizes or summarizes rows after a retention period.
 
@@ -1739,6 +1752,18 @@ Errors:
 
 Example:
 SELECT community_core.create_retention_policy('messages', 'created_at', '90 days', 'null', '["body"]');
+$$;
+COMMENT ON FUNCTION has_retention_policy(regclass, text) IS
+$$Internal. Checks whether a table has a retention policy of the given name.
+
+Arguments:
+- target: The table. If NULL, the result is NULL.
+- policy: The name that `create_retention_policy` returned.
+
+Errors: None.
+
+Example:
+SELECT community_core.has_retention_policy('magic_links', 'delete_expires_at');
 $$;
 ALTER EVENT TRIGGER community_core_after_create ENABLE ALWAYS;
 DO $$
