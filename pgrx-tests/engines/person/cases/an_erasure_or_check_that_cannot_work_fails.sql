@@ -31,6 +31,23 @@ GRANT SELECT ON public_audit.audit_log TO pg_monitor;
 SET ROLE pg_monitor;
 SELECT test.equal(count(*), 0, 'a reader of the whole log finds nothing') FROM verify_erasure('users', '8');
 RESET ROLE;
+
+BEGIN;
+CREATE TABLE letters (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users ON DELETE CASCADE);
+SET ROLE pg_monitor;
+SELECT test.fails($$SELECT verify_erasure('users', '8')$$, '42501', 'all rows of public.letters');
+RESET ROLE;
+GRANT SELECT ON letters TO pg_monitor;
+ALTER TABLE letters ENABLE ROW LEVEL SECURITY;
+SET ROLE pg_monitor;
+SELECT test.fails($$SELECT verify_erasure('users', '8')$$, '42501', 'all rows of public.letters');
+RESET ROLE;
+CREATE FUNCTION remains(id text) RETURNS bigint LANGUAGE sql SECURITY DEFINER
+AS $$ SELECT count(*) FROM community_core.verify_erasure('public.users', id) $$;
+SET ROLE pg_monitor;
+SELECT test.equal(remains('8'), 0, 'the hint works');
+ROLLBACK;
+
 ALTER TABLE public_audit.audit_log ENABLE ROW LEVEL SECURITY;
 SELECT stop_audit_changes('users');
 SET ROLE pg_monitor;
