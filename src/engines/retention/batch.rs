@@ -22,6 +22,7 @@ use crate::pg::retention_write::as_retention_write;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::deferred::{Stage, finishing};
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
+use crate::pg::trees::comparisons::FragileComparison;
 use crate::pg::trees::expression::{Expression, with_explicit_casts};
 use pgrx::prelude::*;
 use pgrx::{PgRelation, Uuid};
@@ -329,11 +330,14 @@ fn summarize(table: &PgRelation, summary: &str, expressions: &BTreeMap<String, S
 /// Fails the batch of a policy from an earlier release whose expression does not mean what its
 /// author wrote. `label IS DISTINCT FROM 'legal hold'` would delete the citext `Legal Hold`.
 fn require_unchanged_meaning(table: &PgRelation, policy: &Policy) {
-    for sql in policy.spec.columns.values().chain(&policy.spec.condition) {
-        if let Some(comparison) = Expression::resolve(sql, table).changed_comparison() {
-            error::raise(comparison.refusal());
-        }
+    if let Some(comparison) = changed_comparison(table, policy) {
+        error::raise(comparison.refusal());
     }
+}
+
+pub(super) fn changed_comparison(table: &PgRelation, policy: &Policy) -> Option<FragileComparison> {
+    let mut expressions = policy.spec.columns.values().chain(&policy.spec.condition);
+    expressions.find_map(|sql| Expression::resolve(sql, table).changed_comparison())
 }
 
 /// Processes up to `size` due rows of the policy `name` as the table's owner, starting after the

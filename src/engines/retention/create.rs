@@ -3,7 +3,7 @@
 //!
 //! The log is the table that records a policy's batches, by default `retention_log`.
 
-use super::batch::Batch;
+use super::batch::{self, Batch};
 use super::policy::{Policy, all, cascades_to_itself, open, trigger_path, with_fixed_settings};
 use super::spec::{LOG_COLUMNS, Retention, TRIGGER_PREFIX};
 use super::timestamps;
@@ -16,6 +16,7 @@ use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal};
 use crate::pg::role_switch::RoleSwitch;
+use crate::pg::transaction::subtransaction::attempt;
 use crate::pg::trees::expression::Expression;
 use crate::pg::{query, writer};
 use pgrx::PgRelation;
@@ -57,7 +58,7 @@ pub fn create(
         if may_lack_unit && earlier.iter().all(|old| old.keep != spec.keep) {
             error::raise(errors::keep_without_unit(&spec.keep));
         }
-        refuse_to_end(&spec, &replaced);
+        refuse_to_end(&relation, &spec, &replaced);
         if spec.summary.is_some()
             && earlier.iter().all(|old| old.summary.is_none())
             && cascades_to_itself(table)
@@ -191,12 +192,16 @@ fn treats_same_values(one: &Retention, other: &Retention) -> bool {
         && one.columns.keys().eq(other.columns.keys())
 }
 
-/// Refuses an unnamed policy that would end another one. The caller probably wants both.
-fn refuse_to_end(new: &Retention, replaced: &[Policy]) {
+/// Refuses an unnamed policy that would end another one. The caller probably wants both. A policy
+/// that processes no row, because storing its comparison has changed the meaning, may be replaced.
+fn refuse_to_end(table: &PgRelation, new: &Retention, replaced: &[Policy]) {
+    let is_stopped = |old: &Policy| {
+        attempt(|| batch::changed_comparison(table, old)).is_ok_and(|found| found.is_some())
+    };
     if !new.is_named
         && let Some(old) = replaced
             .iter()
-            .find(|old| !treats_same_values(&old.spec, new))
+            .find(|old| !treats_same_values(&old.spec, new) && !is_stopped(old))
     {
         error::raise(errors::ends_other_policy(&old.table_name, &old.spec.name));
     }

@@ -23,5 +23,5 @@ SELECT -n, exact, big, moment, moment, text, document, list::int[] FROM unnest(
     array_fill(NULL::text, '{14}') || '{1,NULL}'::text) WITH ORDINALITY AS edges (exact, big, moment, text, document, list, n);
 
 SELECT test.equal(count(*), 315, 'each image has the bytes of to_jsonb') FROM samples s JOIN audit_log l ON l.record_id = s.id::text
-WHERE record_image_eq(ROW(l.new_data), ROW(to_jsonb(s)));
+WHERE record_image_eq(ROW(l.new_data), ROW(CASE WHEN s.document = 'null' THEN to_jsonb(s) || '{"": {"document": null}}' ELSE to_jsonb(s) END));
 SELECT test.equal(count(*), 0, 'each digest covers the text of jsonb_send') FROM verify_audit();

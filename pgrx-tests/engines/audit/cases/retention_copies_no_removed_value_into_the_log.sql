@@ -9,6 +9,7 @@ INSERT INTO clicks VALUES (1, 2, 'private');
 SELECT audit_changes('visits'), audit_changes('clicks');
 SELECT create_retention_policy('visits', 'seen_at', '30 days', action => 'null', columns => '["address"]');
 SELECT create_retention_policy('visits', 'left_at', '30 days', 'delete');
+SELECT set_option('visits', 'erase_log', 'off');
 CALL apply_retention();
 SELECT test.equal(count(*), 3, 'entries in the log'), test.holds(bool_and(l::text !~ 'private')) FROM audit_log l;
 SELECT test.equal(min(changed_columns), '{address}') FROM audit_history('visits', '1');
