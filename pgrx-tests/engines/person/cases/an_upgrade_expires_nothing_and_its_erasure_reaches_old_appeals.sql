@@ -8,7 +8,8 @@ SELECT spaces.send_message(test.id(7), 'Still here');
 SELECT test.be(7);
 SELECT spaces.appeal_sanction(:'sanction', 'I was in hospital');
 SELECT test.be('none');
-SELECT count(*) AS policies FROM community_core.retention_policies() \gset
+-- The update removes the policies that deleted financial records.
+SELECT count(*) AS policies FROM community_core.retention_policies() WHERE table_name !~ '[.](donations|payout_jobs|bounties)$' \gset
 ALTER EXTENSION community_core UPDATE;
 -- That table is new, and so empty.
 SELECT test.equal(count(*), :policies) FROM community_core.retention_policies() p WHERE p::text !~ 'reported_payments';

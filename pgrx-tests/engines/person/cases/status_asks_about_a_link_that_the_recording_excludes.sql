@@ -17,9 +17,9 @@ SELECT substring(hint FROM 'may stay: ([^;]*)') FROM question \gexec
 SELECT test.equal(min(detail), NULL) FROM question;
 ROLLBACK;
 
-SELECT substring(hint FROM 'no secret: ([^;]*)') FROM question \gexec
+SELECT substring(hint FROM 'no secret: (.*); if the entries') FROM question \gexec
 SELECT test.equal(count(*), 1, 'questions about carts.token') FROM question WHERE detail ~ '"token", which the recording of public.carts excludes';
-SELECT substring(hint FROM 'no secret: ([^;]*)') FROM question \gexec
+SELECT substring(hint FROM 'no secret: (.*); if the entries') FROM question \gexec
 SELECT audit_tables();
 SELECT test.erase_at_commit();
 SELECT test.equal(count(*), 0, 'warnings and errors in status()') FROM status() WHERE level <> 'ok' AND check_name <> 'maintenance';

@@ -91,12 +91,12 @@ pub fn earlier_people(table: Oid, entry: &Entry) -> Option<String> {
 /// Refuses an `author_id` that fits both `users` and `admins`. A text column is accepted if there
 /// are accounts, because it can contain their uuids.
 fn refuse_ambiguous_id(link: &Link) {
-    if link.may_be_ambiguous()
-        && (link.entry.exported || !link.entry.stays)
-        && !(search::holds_uuids(link) && map::accounts().is_some())
-        && !module_script::is_running()
-        && !defaults::candidates(link, &defaults::declared()).is_empty()
-    {
+    let has_effect = link.entry.exported || !link.entry.stays;
+    if !has_effect || !link.may_be_ambiguous() || module_script::is_running() {
+        return;
+    }
+    let fits_accounts = search::holds_uuids(link) && map::accounts().is_some();
+    if !fits_accounts && !defaults::candidates(link, &defaults::declared()).is_empty() {
         let table = link.table.name.to_string();
         error::raise(errors::ambiguous_id(&table, &link.column.name));
     }
