@@ -106,7 +106,7 @@ BEGIN
         PERFORM FROM @schema@.users u WHERE u.id = NEW.initiator_user_id FOR KEY SHARE;
         PERFORM @schema@.require_initiator(NEW.initiator_user_id, NEW.region_id);
         -- linkups_check_brief, which fires next, refuses a malformed brief.
-        IF NEW.brief ? 'group_size' AND @schema@.valid_brief(NEW.brief) THEN
+        IF NEW.brief ? 'group_size' AND community_core.linkup_document_fault('brief', NEW.brief::text) IS NULL THEN
             fewest := NEW.brief #>> '{group_size,min}';
             most := NEW.brief #>> '{group_size,max}';
             NEW.min_size := greatest(NEW.min_size, fewest);

@@ -151,7 +151,8 @@ BEGIN
     IF completed_id IS NULL THEN
         PERFORM @private@.run_step('fail outdated reminders', failing, outdated, at);
     ELSE
-        EXECUTE failing USING outdated;
+        -- Unlike EXECUTE, this keeps its plan.
+        UPDATE @schema@.linkup_reminders r SET status = 'failed' WHERE r.id = ANY (outdated);
     END IF;
 END;
 $$;

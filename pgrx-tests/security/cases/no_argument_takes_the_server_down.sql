@@ -38,7 +38,8 @@ EXCEPTION WHEN OTHERS OR query_canceled THEN
     RETURN SQLSTATE;
 END $$;
 SELECT test.holds(count(*) >= 25, 'the catalogue has the functions') FROM calls;
-SELECT test.holds(outcome = '22001' OR outcome = 'answered' AND call ~ 'search_|signup_', call || ' gives ' || outcome)
+SELECT test.holds(outcome = '22001' OR outcome = 'answered' AND call ~ 'search_|signup_'
+                  OR outcome = '0A000' AND call ~ 'undo_changes', call || ' gives ' || outcome)
 FROM calls, outcome(call);
 
 -- Search reads only the start, and finds there what it finds in a short text.

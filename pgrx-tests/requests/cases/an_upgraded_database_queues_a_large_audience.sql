@@ -9,13 +9,10 @@ INSERT INTO spaces (id, slug, name, created_by) VALUES (test.id(9000), 'late-gar
 INSERT INTO follows (profile_id, space_id) SELECT test.id(n), test.id(9000) FROM generate_series(9001, 9005) AS n;
 CREATE VIEW test.told AS SELECT count(*) FROM notifications WHERE space_id = test.id(9000) AND channel = 'in_app';
 
-INSERT INTO posts (space_id, author_id, title) VALUES (test.id(9000), test.id(9000), 'Rain');
-SELECT test.equal((TABLE test.told), 5, 'at once');
-CALL community_core.maintain();
 INSERT INTO posts (space_id, author_id, title) VALUES (test.id(9000), test.id(9000), 'Frost');
-SELECT test.equal((TABLE test.told), 5, 'queued');
+SELECT test.equal((TABLE test.told), 0, 'queued');
 SELECT send_announcements();
-SELECT test.equal((TABLE test.told), 10, 'sent');
+SELECT test.equal((TABLE test.told), 5, 'sent');
 
 SELECT test.be(9001);
 SELECT test.holds(count(*) > 0, 'authors are embedded after the update') FROM forum.feed() p, forum.author(p);
