@@ -749,6 +749,38 @@ SELECT community_core.audit_changes('members', erasable => true);
 INSERT INTO members (id) VALUES (77);
 SELECT * FROM community_core.erase_person('members', '77');
 $$;
+COMMENT ON FUNCTION verify_erasure(regclass, text, text[]) IS
+$$Searches all tables and audit logs for what is left of a person.
+
+It searches for the id in the columns of the personal data map, and in columns with similar names. It uses the caller's
+privileges, and warns about each table that the caller cannot read or that row-level security filters. A table's owner
+sees all its rows, even under FORCE ROW LEVEL SECURITY. Children of deleted parents can only be found for 30 days after
+the erasure. Outside that period, the call warns.
+
+It also warns about tables whose rows were deleted in the same transaction as the person, but still have values in the
+log. These rows may belong to other people. While `erase_after` or `deleted_if` delays the person's erasure, the call lists
+their entries, and warns with the deadline.
+
+Arguments:
+- people: A table of `declare_people`.
+- id: The person's primary key, as text.
+- texts: Strings such as an email address. They are matched case-insensitively inside any text column, array or JSON string.
+  Columns of type `bytea` are not searched.
+
+Returns: The number of rows for each column. `found_in` is `table` for live rows, `log` for entries that contain values,
+`key` for entries whose composite key contains the id, and `actor` for entries that the person made.
+
+Errors:
+- 22004: An argument or a string is NULL.
+- 22023: The table is not declared, or a string is empty.
+- 22P02: `id` is not a value of the key's type.
+- 42501: The caller lacks EXECUTE. Or nothing was found, but the caller cannot read all rows, or all log entries, of a
+  table on the personal data map.
+
+Example:
+INSERT INTO members (id) VALUES (77);
+SELECT * FROM community_core.verify_erasure('members', '77', '{jo@example.org}');
+$$;
 COMMENT ON FUNCTION looks_like_card_number(text) IS
 $$Internal. Checks whether a text contains a number that looks like that of a payment card.
 

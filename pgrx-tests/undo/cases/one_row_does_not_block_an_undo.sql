@@ -8,6 +8,7 @@ CREATE TABLE replies (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users 
 CREATE TABLE reviews (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE SET NULL, body text);
 SELECT audit_changes(target, erasable => true), set_option(target, 'record', 'changes') FROM unnest('{users, posts, replies, reviews}'::regclass[]) target;
 SELECT declare_people('users');
+SELECT declare_rows('reviews', 'user_id', 'own');
 SELECT test.erase_at_commit();
 INSERT INTO users VALUES (1), (2), (3);
 INSERT INTO posts VALUES (1, 1, 'hers'), (2, 2, 'his'), (3, 1, 'hers too'), (4, 3, 'stays');
