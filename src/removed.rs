@@ -21,7 +21,7 @@ macro_rules! stubs {
 stubs! {
     audit_after_ddl => "Call community_core.seal_audit_shape() instead.";
     audit_before_ddl => "Call community_core.seal_audit_shape() after the schema change instead.";
-    run_maintenance_batch => "Run CALL community_core.maintain() instead.";
+    run_maintenance_batch => "Run CALL community_core.maintain() instead. On version 0.3.0, run ALTER EXTENSION community_core UPDATE first.";
     undo_changes => "Call community_core.revert_changes instead, which keeps later changes without a list of columns.";
 
     // These four are written in SQL now, so only a database that awaits its update calls the stubs.

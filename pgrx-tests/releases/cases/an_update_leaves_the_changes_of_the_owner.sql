@@ -39,7 +39,9 @@ CREATE TABLE test.before AS TABLE test.choices;
 \set said `psql -qXAt -c 'ALTER EXTENSION community_core UPDATE' 2>&1`
 SELECT test.holds(:'said' !~ 'ERROR', :'said');
 SELECT test.equal(string_agg(choice, E'\n'), NULL, 'undone') FROM (TABLE test.before EXCEPT TABLE test.choices) c;
-SELECT test.equal(string_agg(choice, E'\n'), NULL, 'revived') FROM (TABLE test.choices EXCEPT TABLE test.before) c;
+-- The release adds the protection of the counters.
+SELECT test.equal(string_agg(choice, E'\n'), NULL, 'revived') FROM (TABLE test.choices EXCEPT TABLE test.before) c
+WHERE choice !~ 'TRIGGER zz_protect_rollups';
 SELECT test.holds(:'said' ~ warning, :'said') FROM unnest(ARRAY[
     'trigger community_posts _protect_columns in schema "forum" stays',
     'policy community_posts community_posts_insert_own in schema "forum" stays',

@@ -21,7 +21,9 @@ CREATE TABLE test.before AS TABLE test.access;
 
 \set said `psql -qXAt -c "ALTER EXTENSION community_core UPDATE" 2>&1`
 SELECT test.holds(:'said' ~ 'WARNING[^\n]*magic_links decides who has access' AND :'said' !~ 'ERROR', :'said');
-SELECT test.equal(string_agg(t::text, ', '), NULL, 'lost policies and grants') FROM (TABLE test.before EXCEPT TABLE test.access) t;
+-- That private function has gained an argument.
+SELECT test.equal(string_agg(t::text, ', '), NULL, 'lost policies and grants') FROM (TABLE test.before EXCEPT TABLE test.access) t
+WHERE t::text !~ 'linkup_private[.]has_coming_linkup.* postgres=X';
 SELECT test.equal(count(*), 0, 'an upgrade only warns') FROM linkup.consume_magic_link('unknown', 'dashboard');
 SELECT test.equal(array_agg(name || '=' || value), '{community_core.linkup_minimum_age=21}') FROM community_state.setting;
 ALTER TABLE public.staff DROP shares CASCADE;

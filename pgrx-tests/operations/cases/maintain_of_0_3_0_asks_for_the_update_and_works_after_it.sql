@@ -1,7 +1,7 @@
 -- release: 0.3.0
 CREATE TEMP VIEW problems AS SELECT string_agg(object || ': ' || detail, ', ') FROM community_core.status() WHERE check_name = 'maintenance' AND level <> 'ok';
-CALL community_core.maintain();
-SELECT test.equal((TABLE problems), NULL, 'the procedure and the registry of the earlier release');
+\set said `psql -qXAt -c 'CALL community_core.maintain()' 2>&1`
+SELECT test.holds(:'said' ~ 'HINT: .*ALTER EXTENSION community_core UPDATE', :'said');
 ALTER EXTENSION community_core UPDATE;
 CALL community_core.maintain();
 SELECT test.equal((TABLE problems), NULL);
