@@ -124,8 +124,11 @@ BEGIN
         WHERE @private@.paid_until(i.terms) > now() AND NOT @private@.is_reported((i.terms).stripe_subscription_id, event_id)
           -- Nothing could end a row without an id and an end. It yields to any subscription that is more than an abandoned checkout.
           AND ((i.terms).stripe_subscription_id IS NOT NULL OR isfinite(@private@.paid_until(i.terms)) OR NOT EXISTS (
-              SELECT FROM words w JOIN @schema@.stripe_events e ON e.stripe_event_id = w.stripe_event_id GROUP BY w.subscription
-              HAVING NOT (bool_or(w.state = 'none' OR e.payload #>> '{data,object,status}' IS NOT DISTINCT FROM 'incomplete_expired')
+              SELECT FROM words w GROUP BY w.subscription
+              -- A join could read all events.
+              HAVING NOT (bool_or(w.state = 'none' OR 'incomplete_expired' IS NOT DISTINCT FROM (
+                              SELECT e.payload #>> '{data,object,status}' FROM @schema@.stripe_events e
+                              WHERE e.stripe_event_id = w.stripe_event_id))
                           AND bool_and(w.state IN ('none', 'canceled')))))
     )
     -- A subscription that is paid counts before one that is not, and then the one that lasts longer.
