@@ -103,6 +103,10 @@ pub fn create(
         },
     };
     check(&relation, &name, &spec);
+    let is_virtual = |column: &&String| catalog::column(&relation, column).is_virtual();
+    if let Some(column) = spec.chain_by.iter().find(is_virtual) {
+        error::raise(error::attachment::virtual_column(column, &name));
+    }
 
     let log = Log::new(
         table,
