@@ -56,6 +56,7 @@ fn after_create(call: pg_sys::FunctionCallInfo) {
             user,
             engines::benchmark::setup::views::secure_restored_source,
         );
+        as_owner(user, engines::benchmark::brackets::misread::empty_restored);
     }
     if !Snapshot::Latest.run(|| query::is_true(HAS_DEFAULTS, &[])) {
         return;

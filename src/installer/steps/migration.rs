@@ -14,6 +14,7 @@
 //! tables of `current_user` that still have the earlier format.
 
 use super::catch_up;
+use crate::engines::benchmark::brackets::misread;
 use crate::engines::benchmark::changes::missed_withdrawals;
 use crate::engines::benchmark::setup::views;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, describe};
@@ -80,6 +81,7 @@ fn run_steps_of_engines() {
         }
     }
     as_owner(catalog::current_user(), views::secure_all_sources);
+    as_owner(catalog::current_user(), misread::empty_all);
 }
 
 /// Returns the version of the extension if it is older than this library.

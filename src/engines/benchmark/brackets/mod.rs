@@ -5,7 +5,7 @@
 //! `calls::bracket_view` checks the arguments, with the help of [`edges`], and fills in
 //! `view.sql`. [`existing`] finds the views again, and [`consent`] lets an undo check their
 //! consents. [`rules`] and [`migrations`] keep a view from reading a table or column that a
-//! migration has replaced.
+//! migration has replaced, and [`misread`] empties one whose stored consent is wrong.
 //!
 //! A benchmark with the [`option`] `brackets` publishes the same statistics instead of blocks.
 //! [`source`] computes them at each read, and [`unread`] spares a new benchmark the cooldown of the
@@ -15,6 +15,7 @@ pub mod consent;
 pub mod edges;
 pub mod existing;
 pub mod migrations;
+pub mod misread;
 pub mod option;
 pub mod rules;
 pub mod source;

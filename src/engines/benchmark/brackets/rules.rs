@@ -5,7 +5,7 @@
 //! `shares_before` and adds a new `shares`, the view ignores all later withdrawals. So its *rule*
 //! keeps the previous names of its table and columns. The rule's partner is the view.
 
-use super::existing;
+use super::{existing, misread};
 use crate::attachment::names::is_replaced;
 use crate::attachment::stored_rules::{self, RuleKey, StoredRule};
 use crate::attachment::table::Table;
@@ -157,16 +157,25 @@ pub fn describe_losses() -> Vec<(Table, String)> {
         }
 
         if let Some(table) = Table::parse(&rule.key.table)
-            && let Some(comparison) = Table::parse(view).and_then(|view| in_view(view.oid))
+            && let Some(problem) = Table::parse(view).and_then(|view| comparison_problem(view.oid))
         {
-            let problem = comparison.refusal().message().to_owned();
-            let sentence = format!(
-                "the bracket view {view} may include people who have refused, because {problem}, so repeat its create call"
-            );
+            let sentence = format!("the bracket view {view} {problem}, so repeat its create call");
             described.push((table, sentence));
         }
     }
     described
+}
+
+fn comparison_problem(view: Oid) -> Option<String> {
+    if misread::is_emptied(view) {
+        let problem = "shows no rows, because its consent had become a case-sensitive comparison";
+        return Some(problem.to_owned());
+    }
+    let refusal = in_view(view)?.refusal();
+    let reason = refusal.message();
+    Some(format!(
+        "may include people who have refused, because {reason}"
+    ))
 }
 
 pub fn forget_losses(target: &Table) -> i64 {
