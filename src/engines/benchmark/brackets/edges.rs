@@ -48,6 +48,9 @@ pub struct Edges {
     /// There are at least five brackets, all of the same width. They are taken to divide a scale,
     /// on which an average near 0 is as accurate as any other.
     pub is_even: bool,
+    /// The largest share of a shown group that may be beyond the edges. It is 0 for the default
+    /// edges, because one value beyond them would make the average wrong by any factor.
+    pub share_beyond: &'static str,
 }
 
 impl Edges {
@@ -70,8 +73,11 @@ impl Edges {
             return Edges::describe(cast(literal)?.into(), is_integer, MOST_EDGES);
         }
         let edges = Edges::describe(cast(&default_edges())?.into(), is_integer, i32::MAX)?;
-        let scale = SCALE_OF_GROUP.to_owned();
-        Some(Edges { scale, ..edges })
+        Some(Edges {
+            scale: SCALE_OF_GROUP.to_owned(),
+            share_beyond: "0",
+            ..edges
+        })
     }
 
     fn describe(edges: DatumWithOid, is_integer: bool, most: i32) -> Option<Edges> {
@@ -83,6 +89,7 @@ impl Edges {
             bounds: row.value(4),
             scale: row.value(5),
             is_even: row.value(6),
+            share_beyond: "0.1",
         });
         found.pop()
     }

@@ -52,7 +52,7 @@ pub struct BracketGroup {
     pub average: Option<f64>,
     pub median: Option<f64>,
     pub quartiles: [Option<f64>; 2],
-    /// More than a tenth of the people have a value beyond the edges or outside the range.
+    /// Too many people have a value beyond the edges or outside the range.
     pub is_beyond_edges: bool,
     /// The mean half-width of the people's brackets exceeds 22 % of the average.
     pub has_wide_brackets: bool,

@@ -43,6 +43,7 @@ impl StatisticsQuery {
             ("<cube>", &cube),
             ("<bounds>", &self.edges.bounds),
             ("<outer_edges>", &self.edges.outer),
+            ("<share_beyond>", self.edges.share_beyond),
             ("<is_even>", &self.edges.is_even.to_string()),
             ("<scale>", &self.edges.scale),
             ("<k>", &self.k.to_string()),

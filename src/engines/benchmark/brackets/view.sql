@@ -29,7 +29,7 @@ community_core_brackets AS MATERIALIZED (
            round(avg(low + third * (high - low)) FILTER (WHERE third BETWEEN 0 AND 1),
                  greatest(<scale>, 1 - floor(log(min(high - low) FILTER (WHERE third BETWEEN 0 AND 1)))::integer)) AS p75,
            -- Both reasons for hiding a row count people, because amounts would reveal exact values.
-           10 * sum(beyond) > sum(everybody) AS is_beyond_edges,
+           sum(beyond) > <share_beyond> * sum(everybody) AS is_beyond_edges,
            NOT <is_even> AND sum(people * (high - low)) > 0.22 * abs(sum(people * (low + high))) AS has_wide_brackets
     FROM ranked GROUP BY <keys> ()
     -- Without the subquery, the planner of a new session could read the setting before the call of
