@@ -24,7 +24,7 @@ SELECT test.equal((TABLE told), 10, 'the reader wins if a failed deal is repeate
 ROLLBACK;
 
 -- One changed answer moves the average of five by more than the margin of error allows, so the team vanishes until its
--- block is renewed. The manual states this limit, and the option that removes it.
+-- block is renewed. That reveals the change, but not its direction.
 UPDATE scores SET score = world FROM teams WHERE id = first;
 CALL refresh();
 SELECT test.equal((TABLE told), 20, 'the margin of error hides a team with a changed answer');
