@@ -2,12 +2,14 @@
 //!
 //! This also covers tables without triggers of the extension. For example, a table that is no
 //! longer audited still has log entries under its previous name. A bracket view has no trigger
-//! either, so its renamed columns and its DROP VIEW are reported from here.
+//! either, so its renamed columns and its DROP VIEW are reported from here. So is a DROP that takes
+//! the tables of a benchmark with it.
 
 use super::stored_rule_updates;
 use crate::attachment::stored_rules;
 use crate::attachment::table::Table;
 use crate::engines::benchmark::brackets::migrations as bracket_views;
+use crate::engines::benchmark::setup::predecessors;
 use crate::pg::catalog::lookup;
 use crate::pg::trees::ddl_command::{DdlAction, DdlEvent};
 use crate::{engines, settings};
@@ -30,6 +32,7 @@ pub fn start(event: &DdlEvent) {
         return;
     };
     bracket_views::forget_dropped(&command);
+    predecessors::remember_before_drop(&command);
     if command.action != DdlAction::Rename {
         return;
     }

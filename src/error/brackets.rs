@@ -13,11 +13,14 @@ errors! {
     splits_brackets(name: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "the new edges split a bracket that benchmark {name} has published, so a reader of both versions could learn narrower brackets",
         "Run SELECT community_core.drop_benchmark({name}), and create it again with the new edges. It then stays empty for 30 days." quoting name;
-    shifted(name: &str) ERRCODE_WARNING,
-        "the new definition of benchmark {name} puts people into other brackets, so a reader of both versions can learn narrower brackets",
-        "If anybody has read the benchmark, keep the former definition until people have consented to the new one.";
+    splits_brackets_under_view(name: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "the new edges split a bracket that benchmark {name} has published, so a reader of both versions could learn narrower brackets",
+        "Run SELECT community_core.set_option({name}, 'brackets', NULL), and then set the new edges. The benchmark then stays empty for 30 days." quoting name;
+    shifted(name: &str) ERRCODE_SUCCESSFUL_COMPLETION,
+        "the new definition of benchmark {name} puts people into other brackets, so it publishes nothing for a 30-day cooldown",
+        "To avoid the cooldown, roll back and keep the former value.";
     switched_on(name: &str) ERRCODE_SUCCESSFUL_COMPLETION,
-        "benchmark {name} now publishes brackets, and excludes the people whom it has published in blocks for a 30-day cooldown",
+        "benchmark {name} now publishes brackets, and excludes the people whom it has published in blocks or in wider brackets for a 30-day cooldown",
         "To see when each group returns, run SELECT * FROM community_core.benchmark_coverage({name})." quoting name;
     switched_off(name: &str) ERRCODE_SUCCESSFUL_COMPLETION,
         "benchmark {name} no longer publishes brackets, and publishes nothing for a 30-day cooldown",

@@ -36,6 +36,7 @@ pub mod module;
 pub mod pair;
 pub mod person;
 pub mod protect;
+pub mod removal;
 pub mod retention;
 pub mod rollup;
 pub mod spaces;

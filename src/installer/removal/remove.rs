@@ -7,6 +7,7 @@
 //! what the module added to it.
 
 use super::{kept_tables, row_security};
+use crate::attachment::table::Table;
 use crate::engines::audit::log::note;
 use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::setup::predecessors;
@@ -222,9 +223,7 @@ fn drop_objects(schema: &str, own: &SchemaDescription, found: &SchemaDescription
         refuse_held_logs(schema, &tables, found);
     }
     announce(schema, &ours, &tables, drop_data);
-    if drop_data && !adopted.is_empty() {
-        remember_publications(schema, &ours);
-    }
+    remember_publications(schema, &ours);
     in_schema(schema, || {
         for statement in of_kinds(&[ObjectKind::Trigger, ObjectKind::Policy]) {
             run(&statement, &[]);
@@ -274,10 +273,12 @@ fn drop_objects(schema: &str, own: &SchemaDescription, found: &SchemaDescription
 
             // An internal table such as `audit_logs_seal` can normally be dropped only with its
             // main table, which stays if it is adopted. Remove that dependency first.
-            let names = tables.iter().map(|(key, _)| &key.relation);
-            names
-                .filter_map(|name| catalog::find(schema, name))
-                .for_each(side_table::release);
+            for (key, _) in &tables {
+                if let Some(table) = catalog::find(schema, &key.relation) {
+                    side_table::release(table);
+                    predecessors::forget_publications(&Table::existing(table));
+                }
+            }
             drop_together("TABLE", tables.iter());
         }
 
@@ -386,30 +387,29 @@ fn announce(
                     FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
                     WHERE n.nspname IN ($1, $1 || '_private') AND c.relkind = 'r' AND c.relname = ANY ($2)";
         let rows = query::value::<i64>(rows, &[schema.into(), names.into()]).unwrap_or_default();
-        notice!(
-            "dropping {} tables with about {rows} rows in schema {schema_name}",
-            tables.len()
-        );
+        error::removal::dropping_tables(tables.len(), rows, &schema_name)
+            .report(PgLogLevel::NOTICE);
     } else {
         let count = |kind: ObjectKind| ours.iter().filter(|(key, _)| key.kind == kind).count();
-        notice!(
-            "dropping {} triggers, {} policies, {} views and {} functions in schema {schema_name}; tables and rows stay",
+        let objects = format!(
+            "{} triggers, {} policies, {} views and {} functions",
             count(ObjectKind::Trigger),
             count(ObjectKind::Policy),
             count(ObjectKind::View),
             count(ObjectKind::Function)
         );
+        error::removal::dropping_rules(&objects, &schema_name).report(PgLogLevel::NOTICE);
     }
 }
 
-/// Remembers the columns that the module's benchmarks have published. Adopted tables keep their rows,
-/// so a new installation could otherwise publish them at once, without someone who has withdrawn.
+/// Remembers the columns that the module's benchmarks have published, until their tables are dropped.
+/// A new benchmark could otherwise publish them at once, without someone who has withdrawn. This must
+/// precede the removal of triggers, which store the option `brackets`.
 fn remember_publications(schema: &str, ours: &[&(FactKey, String)]) {
     let views = ours.iter().filter(|(key, _)| key.kind == ObjectKind::View);
     let views = views.filter_map(|(key, _)| catalog::find(schema, &key.relation));
     for name in views.filter_map(BenchmarkName::of_view) {
-        name.owner_switch()
-            .run(|| predecessors::remember_dropped(&name));
+        predecessors::remember_dropped(&name, &[]);
     }
 }
 
@@ -430,9 +430,7 @@ fn drop_schema(schema: &str) {
             if sql_error_code(&failure) != PgSqlErrorCode::ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST {
                 failure.rethrow();
             }
-            notice!(
-                "schema {name} is not dropped, because it contains objects that the module did not create"
-            );
+            error::removal::schema_stays(&name).report(PgLogLevel::NOTICE);
         }
     }
 }

@@ -4,12 +4,13 @@
 //! For example, the owner may since have granted SELECT on `community_posts` to members, with a
 //! policy for their own rows. Without row-level security, each member would read all rows.
 
+use crate::error::removal as errors;
 use crate::installer::adoption::adopt::KEPT_ACCESS;
 use crate::installer::compare::describe::SchemaDescription;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry::run;
 use crate::pg::query;
-use pgrx::notice;
+use pgrx::PgLogLevel;
 
 /// Call this after the module's policies and grants are dropped. `table` is the qualified name of
 /// `relation`. `before` describes the adopted tables at their adoption, and `theirs` the objects
@@ -30,9 +31,7 @@ pub fn restore(
         query::is_true(include_str!("restricted_grants.sql"), &[table.into()]);
 
     if has_new_policy || restricts_a_grantee {
-        notice!(
-            "table {table} keeps its row-level security, because you have changed its policies or grants since the installation"
-        );
+        errors::row_security_stays(table).report(PgLogLevel::NOTICE);
         return;
     }
 

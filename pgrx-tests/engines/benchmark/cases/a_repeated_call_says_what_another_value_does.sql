@@ -23,6 +23,6 @@ COMMIT;
 SELECT test.holds(:'said' !~ 'WARNING|NOTICE[^\n]*cooldown', :'said'), test.equal(max(contributors), 60) FROM pay;
 \set dry `:run "SELECT publish('salary + 2000', dimensions => '{city}', dry_run => true)"`
 \set real `:run "SELECT publish('salary + 2000', dimensions => '{city}')"`
-SELECT test.holds(said ~ 'WARNING: +the new definition of benchmark public.pay puts people into other brackets', said) FROM unnest(ARRAY[:'dry', :'real']) AS said;
+SELECT test.holds(:'dry' ~ 'WARNING: +this change would start a cooldown', :'dry'), test.holds(:'real' ~ 'other brackets.*cooldown', :'real');
 \set said `:run "SELECT publish('salary + 2000', dimensions => '{city}')"`
-SELECT test.holds(:'said' !~ 'WARNING', 'the value is kept: ' || :'said');
+SELECT test.holds(:'said' !~ 'WARNING|other brackets', 'the value is kept: ' || :'said');

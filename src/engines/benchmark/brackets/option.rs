@@ -4,6 +4,7 @@
 use super::edges::{self, Edges};
 use super::unread;
 use crate::attachment::options;
+use crate::engines::benchmark::changes::cooldown;
 use crate::engines::benchmark::objects::name::{BenchmarkName, SOURCE};
 use crate::engines::benchmark::objects::person_id::IdType;
 use crate::engines::benchmark::objects::range;
@@ -30,6 +31,10 @@ const NARROWEST_RANGE: f64 = 30.0;
 
 const TENTHS: &str = "
 SELECT ARRAY(SELECT trim_scale($1::numeric + ($2::numeric - $1::numeric) * n * 0.1) FROM generate_series(0, 10) AS n)::text";
+
+const IS_READ_BY_VIEW: &str = "
+SELECT count(*) > 0 FROM pg_depend JOIN pg_rewrite r ON (r.tableoid, r.oid) = (classid, objid)
+WHERE refclassid = 'pg_class'::regclass AND refobjid = $1 AND ev_class <> $1";
 
 /// Returns `on` or the edges as an array literal, if the benchmark publishes brackets.
 pub fn value(name: &BenchmarkName) -> Option<String> {
@@ -94,10 +99,23 @@ pub fn edges(name: &BenchmarkName, value: &str) -> Option<Edges> {
 }
 
 /// Checks whether readers may have seen somebody's bracket. Nothing records whom the brackets have
-/// included, so this assumes it unless nobody consents now.
+/// included, so this assumes it unless nobody consents now, or a cooldown excludes everybody anyway.
 pub fn may_have_published(name: &BenchmarkName) -> bool {
     let has_people = || query::is_true(&name.sql("SELECT count(*) > 0 FROM <source>"), &[]);
-    !unread::contains(name) && attempt_unless_locked(has_people) != Ok(false)
+    !unread::contains(name)
+        && !cooldown::excludes_everybody(name)
+        && attempt_unless_locked(has_people) != Ok(false)
+}
+
+/// Checks whether `value` splits a bracket that was published before the option was reset.
+pub fn splits_published(name: &BenchmarkName, value: &str) -> bool {
+    let stored = options::stored(name.required("benchmark"), PUBLISHED).unwrap_or_default();
+    edges(name, value).is_some_and(|edges| splits(&edges, stored.split_terminator(';')))
+}
+
+fn splits<'a>(edges: &Edges, versions: impl Iterator<Item = &'a str>) -> bool {
+    let published = versions.filter_map(|one| Edges::parse(one, false));
+    edges.split(&published.flat_map(|one| one.all).collect::<Vec<_>>())
 }
 
 /// Raises an error unless the option's new `value` fits the source, and splits no bracket that was
@@ -117,10 +135,12 @@ pub fn admit(name: &BenchmarkName, value: &str, former: Option<&str>) {
     let stored = former
         .map(|former| options::stored(table, PUBLISHED).unwrap_or_else(|| resolve(name, former)));
     let mut versions: Vec<&str> = stored.iter().flat_map(|all| all.split(';')).collect();
-    let published = versions.iter().filter_map(|one| Edges::parse(one, false));
-    let published: Vec<f64> = published.flat_map(|one| one.all).collect();
-    if edges.split(&published) {
+    if splits(&edges, versions.iter().copied()) {
         if may_have_published(name) {
+            // `drop_benchmark()` would fail while another view reads the benchmark.
+            if query::is_true(IS_READ_BY_VIEW, &[name.oid("").into()]) {
+                error::raise(errors::splits_brackets_under_view(&view));
+            }
             error::raise(errors::splits_brackets(&view));
         }
         versions.clear();

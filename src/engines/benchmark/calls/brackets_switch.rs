@@ -8,6 +8,7 @@
 //!   unless the benchmark is still [`unread`].
 //! - Resetting it starts a cooldown for everybody, because nothing records whom the brackets have
 //!   included. Setting it again ends that cooldown, since those people were published in brackets.
+//!   Edges that split those brackets start it anew instead.
 //!   A benchmark in which nobody consents yet needs no cooldown.
 
 use crate::engines::benchmark::brackets::{option, unread};
@@ -60,6 +61,9 @@ pub fn switch(view: Oid, former: Option<&str>) {
 }
 
 fn switch_to_brackets(name: &BenchmarkName, edges: &str) {
+    if cooldown::has_cause(name, CooldownCause::Brackets) && option::splits_published(name, edges) {
+        cooldown::start_for_everybody(name);
+    }
     let had_brackets = cooldown::end_for_everybody(name, CooldownCause::Brackets);
     option::admit(name, edges, had_brackets.then_some(edges));
     if unread::contains(name) {

@@ -93,11 +93,13 @@ pub fn create(
             error::benchmark::source_lacks_columns,
         );
         require_source_types(&types, &name, id_type);
-        source.warn_if_case_insensitive(definition.source, &definition.dimensions);
 
         let exists = name.oid("benchmark").is_some();
         let admission =
             admission.unwrap_or_else(|| with_settings(|| Admission::of_benchmark(&name)));
+        for column in source.case_insensitive(definition.source, &definition.dimensions) {
+            admission.admit_case_insensitive(column);
+        }
         let schemas = || tenant::schemas(name.oid(SOURCE), triggers::tables(&name));
         let former_schemas = (exists && is_unqualified).then(|| with_settings(schemas));
         let gains_series = definition.has_series && !name.has_series();
@@ -151,6 +153,11 @@ pub fn create(
         let is_new = current_source != former_source;
         if is_new && let Some((former, current)) = former_source.zip(current_source) {
             transition::report_changed_values(&name, &former, &current);
+            if transition::shifts_brackets(&name, &former, &current) {
+                cooldown::suppress_all_blocks(&name);
+                cooldown::start_for_everybody(&name);
+                error::brackets::shifted(&name.view()).report(PgLogLevel::NOTICE);
+            }
         }
 
         with_settings(|| {
@@ -419,8 +426,8 @@ pub fn drop(name: &str) {
         .acquire();
 
     name.tables().for_each(side_table::release);
+    predecessors::remember_dropped(&name, &[]);
     name.owner_switch().run(|| {
-        predecessors::remember_dropped(&name);
         triggers::drop_all(&name, |_| true);
         let definition = format!("{}_benchmark", name.table);
         stored_rules::forget_partner(&lookup::RelationName::new(&name.schema, &definition));

@@ -302,6 +302,9 @@ impl TableBenchmark {
                 && let [Some(former), Some(current)] = [name, &trial].map(transition::source_query)
             {
                 transition::report_changed_values(name, &former, &current);
+                if transition::shifts_brackets(name, &former, &current) {
+                    errors::would_start_cooldown(&name.view()).report(PgLogLevel::WARNING);
+                }
             }
             states
         })

@@ -84,8 +84,7 @@ pub fn refresh(name: &str, full: bool) -> bool {
 
     name.owner_switch().run(|| {
         let Some(refresh) = Refresh::begin(&name) else {
-            let name = name.view();
-            notice!("benchmark {name} is being refreshed by another session");
+            error::benchmark::refresh_is_running(&name.view()).report(PgLogLevel::NOTICE);
             return false;
         };
         pending::check_before_reading(&name);

@@ -15,11 +15,13 @@ use std::collections::BTreeSet;
 /// Empties the benchmark, and keeps only the end of each cooldown, which is in 30 days for the
 /// people who are published now. The queued NULL makes the next refresh read the whole source. It
 /// also restarts the 30-day schedule on which people of small groups are regrouped into wider ones,
-/// so that a regrouping coincides with the end of the cooldown.
+/// so that a regrouping coincides with the end of the cooldown. A person's copy of the cooldown for
+/// everybody is not kept, because it would outlast [`end_for_everybody`].
 const SUPPRESS_ALL_BLOCKS: &str = "
 INSERT INTO <memory> AS old
 SELECT <hash>, CASE WHEN block IS NULL THEN rests_until ELSE now() + <cooldown> END
-FROM <people> WHERE block IS NOT NULL OR rests_until > now()
+FROM <people>
+WHERE block IS NOT NULL OR rests_until > now() AND rests_until IS DISTINCT FROM (SELECT rests_until FROM <memory> WHERE person = <everybody>)
 ON CONFLICT (person) DO UPDATE SET rests_until = greatest(old.rests_until, excluded.rests_until);
 DELETE FROM <people> WHERE true;
 DELETE FROM <blocks> WHERE true;
@@ -95,6 +97,11 @@ pub fn start_until(
     query::execute_ddl(&name.sql(FORGET_CAUSES));
     let arguments = [end.into(), cause.map(CooldownCause::key).into()];
     name.rows(START_FOR_EVERYBODY, &arguments, |_| ());
+}
+
+pub fn excludes_everybody(name: &BenchmarkName) -> bool {
+    let find = "SELECT rests_until > now() FROM <memory> WHERE person = <everybody>";
+    query::is_true(&name.sql(find), &[])
 }
 
 pub fn has_cause(name: &BenchmarkName, cause: CooldownCause) -> bool {

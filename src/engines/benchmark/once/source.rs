@@ -77,14 +77,27 @@ pub fn read(
     measure: &Measure,
 ) -> Answers {
     let has_series = columns.has_series(dimensions);
-    let series = if has_series { series::COLUMN } else { "NULL" };
-    let labels: String = dimensions
-        .iter()
-        .map(|name| format!(", source.{}::pg_catalog.text", quote_ident(name)))
-        .collect();
+    let case_insensitive = columns.case_insensitive(source, dimensions);
+    let as_text = |name: &str| {
+        let column = format!("source.{}", quote_ident(name));
+        if !case_insensitive.contains(&name) {
+            return format!(", {column}::pg_catalog.text");
+        }
+        // Give `Oslo` and `oslo` one spelling, so that they form one group, as in GROUP BY.
+        format!(
+            ", pg_catalog.min({column}::pg_catalog.text COLLATE pg_catalog.\"C\")
+               FILTER (WHERE source.consent::boolean) OVER (PARTITION BY {column})"
+        )
+    };
+    let series = if has_series {
+        as_text(series::COLUMN)
+    } else {
+        ", NULL::pg_catalog.text".to_owned()
+    };
+    let labels: String = dimensions.iter().map(|name| as_text(name)).collect();
     let query = format!(
         "SELECT pg_catalog.dense_rank() OVER (ORDER BY source.subject), source.subject IS NULL, source.consent::boolean,
-                {value}, {series}::pg_catalog.text{labels}
+                {value}{series}{labels}
          FROM (\n{source}\n) AS source ORDER BY source.subject",
         value = measure.as_float("source.value"),
     );

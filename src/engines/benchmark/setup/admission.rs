@@ -13,7 +13,7 @@ use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::objects::triggers;
 use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::lookup::{self, RelationName};
-use crate::pg::catalog::scan;
+use crate::pg::catalog::{quote_ident, scan};
 use crate::pg::query;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::{Oid, panic::ErrorReport};
@@ -99,6 +99,17 @@ impl Admission {
         if let Some(predecessors) = taken_over {
             predecessors.start_cooldown(created);
         }
+    }
+
+    /// Refuses a new dimension or series in which `Oslo` equals `oslo`. Each spelling would get a row
+    /// that describes only a part of the city.
+    pub fn admit_case_insensitive(&self, column: &str) {
+        let report = errors::case_insensitive_dimension(&quote_ident(column));
+        let has_lost_view = self.name.oid("").is_none() && !matches!(self.former, Former::Absent);
+        if !self.name.has_column("", column) && !has_lost_view && !module_script::is_running() {
+            error::raise(report);
+        }
+        report.report(PgLogLevel::WARNING);
     }
 
     pub fn admit_bracket_view(&self) {

@@ -111,10 +111,7 @@ impl BenchmarkDefinition<'_> {
         query::execute_ddl(&name.sql("SELECT FROM <benchmark> FOR UPDATE"));
         if self.invalidates_blocks(name) {
             if cooldown::has_blocks(name) {
-                let name = name.view();
-                notice!(
-                    "benchmark {name} has a new definition: its published people are excluded for a 30-day cooldown"
-                );
+                error::benchmark::new_definition(&name.view()).report(PgLogLevel::NOTICE);
             }
             cooldown::suppress_all_blocks(name);
         }

@@ -19,7 +19,9 @@ use crate::error::benchmark as errors;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::query;
 use crate::pg::trees::column_origin::ColumnOrigin;
+use crate::pg::trees::ddl_command::{DdlAction, DdlCommand};
 use pgrx::PgLogLevel;
+use pgrx::pg_sys::Oid;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -78,17 +80,48 @@ fn is_about(rule: &StoredRule, table: &Table) -> bool {
     rule.key.table == name || rule.other_names.contains(&name)
 }
 
-/// Runs before a benchmark is dropped. If it has lost its source, any column of the tables with its
-/// triggers may have been published.
-pub fn remember_dropped(name: &BenchmarkName) {
-    let columns = match ValueColumns::of_benchmark(name) {
-        Some(columns) => significant(&columns).clone(),
-        None => {
-            let tables = triggers::tables(name).into_iter();
-            tables.map(|table| (table.to_u32(), ANY_COLUMN)).collect()
+/// Runs before a DROP statement, which may take a benchmark's tables and its cooldowns with it, as
+/// `DROP SCHEMA side CASCADE` does. Tables in the schema of the consent table are dropped with it.
+pub fn remember_before_drop(command: &DdlCommand) {
+    if ![DdlAction::DropTable, DdlAction::Cascade].contains(&command.action) {
+        return;
+    }
+    let mut dropped: Vec<Oid> = command.relations().collect();
+    dropped.retain(|relation| lookup::is_table(*relation));
+
+    let mut names = BTreeSet::new();
+    for &table in &dropped {
+        let named = |suffix: &&str| BenchmarkName::of_table(table, suffix);
+        names.extend(TABLES.iter().filter_map(named));
+        let is_bound = |name: &BenchmarkName| {
+            name.consent().is_some_and(|consent| {
+                consent.relation.oid == table && consent.relation.name.schema == name.schema
+            })
+        };
+        names.extend(triggers::benchmarks_of(table).into_iter().filter(is_bound));
+    }
+
+    for name in names {
+        if name.tables().count() == TABLES.len() && name.is_owned_by(catalog::current_user()) {
+            remember_dropped(&name, &dropped);
         }
-    };
-    remember(name, &columns, String::new());
+    }
+}
+
+/// Runs before a benchmark is dropped. If it has lost its source, any column of the tables with its
+/// triggers may have been published. Skips the tables that are `dropped` together with it.
+pub fn remember_dropped(name: &BenchmarkName, dropped: &[Oid]) {
+    name.owner_switch().run(|| {
+        let mut columns = match ValueColumns::of_benchmark(name) {
+            Some(columns) => significant(&columns).clone(),
+            None => {
+                let tables = triggers::tables(name).into_iter();
+                tables.map(|table| (table.to_u32(), ANY_COLUMN)).collect()
+            }
+        };
+        columns.retain(|(table, _)| !dropped.contains(&(*table).into()));
+        remember(name, &columns, String::new());
+    });
 }
 
 /// Runs when the value of a benchmark is computed from the `current` columns instead of `former`.
@@ -182,15 +215,20 @@ impl Predecessors {
     }
 }
 
-/// Implements `forget_rules()`: forgets the publications of the table's columns, and ends the
-/// cooldowns that they have caused in the caller's benchmarks. Returns the number of both.
-pub fn forget(table: &Table) -> i64 {
+/// Forgets the publications of the table's columns, and returns their number.
+pub fn forget_publications(table: &Table) -> i64 {
     let mut forgotten = 0;
     for (rule, _) in current().iter().filter(|(rule, _)| is_about(rule, table)) {
         stored_rules::forget_row(rule);
         forgotten += 1;
     }
+    forgotten
+}
 
+/// Implements `forget_rules()`: forgets the publications of the table's columns, and ends the
+/// cooldowns that they have caused in the caller's benchmarks. Returns the number of both.
+pub fn forget(table: &Table) -> i64 {
+    let mut forgotten = forget_publications(table);
     for name in overlap::readers_of(&[table.oid]) {
         if name.is_complete() && name.is_owned_by(catalog::current_user()) {
             name.owner_switch().run(|| {

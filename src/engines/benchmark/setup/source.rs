@@ -51,10 +51,11 @@ impl SourceColumns {
             && !dimensions.iter().any(|name| name == series::COLUMN)
     }
 
-    /// Warns of each dimension or series for which `Oslo` equals `oslo`, because groups are
+    /// Returns the dimensions and the series for which `Oslo` equals `oslo`, although groups are
     /// compared byte by byte. UNION applies the column's own type and collation, and the source is
     /// not run.
-    pub fn warn_if_case_insensitive(&self, source: &str, dimensions: &[String]) {
+    pub fn case_insensitive(&self, source: &str, dimensions: &[String]) -> Vec<&str> {
+        let mut columns = Vec::new();
         for (name, type_oid) in &self.found {
             let is_label = dimensions.contains(name) || name == series::COLUMN;
             if !is_label || PgType::of(*type_oid).category != b'S' {
@@ -66,9 +67,10 @@ impl SourceColumns {
                 "SELECT source.{column} FROM (\n{source}\n) AS source WHERE false UNION SELECT 'a' UNION SELECT 'A'"
             );
             if attempt(|| query::execute(Unpinned(&spellings), &[])).is_ok_and(|rows| rows == 1) {
-                errors::case_insensitive_dimension(&column).report(PgLogLevel::WARNING);
+                columns.push(name.as_str());
             }
         }
+        columns
     }
 
     fn type_of(&self, column: &str) -> Option<pg_sys::Oid> {

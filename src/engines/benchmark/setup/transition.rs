@@ -6,8 +6,8 @@
 
 use super::views;
 use crate::attachment::{stored_rules, table::Table};
-use crate::engines::benchmark::brackets;
-use crate::engines::benchmark::changes::cooldown;
+use crate::engines::benchmark::brackets::option;
+use crate::engines::benchmark::changes::cooldown::{self, CooldownCause};
 use crate::engines::benchmark::objects::name::{BenchmarkName, SOURCE};
 use crate::engines::benchmark::objects::triggers::{self, Watched};
 use crate::error;
@@ -95,26 +95,31 @@ pub fn source_query(name: &BenchmarkName) -> Option<String> {
     Some(query.trim_end_matches(';').to_owned())
 }
 
-/// Compares two queries of `<name>_source`, and tells the owner if somebody's value differs. Blocks
-/// keep the former values until k of their members have changed. Brackets follow at once, so a
-/// reader can see who crosses an edge.
-pub fn report_changed_values(name: &BenchmarkName, former: &str, current: &str) {
-    let edges =
-        brackets::option::value(name).and_then(|value| brackets::option::edges(name, &value));
-    let (compared, report, level) = match edges {
-        Some(edges) => (
-            format!("width_bucket(value::numeric, {})", edges.inner),
-            error::brackets::shifted(&name.view()),
-            PgLogLevel::WARNING,
-        ),
-        None if cooldown::has_blocks(name) => (
-            "value".to_owned(),
-            error::benchmark::former_values(&name.view()),
-            PgLogLevel::NOTICE,
-        ),
-        None => return,
+/// Checks whether the `current` query of `<name>_source` puts a published person into another bracket
+/// than the `former` one. A reader of `salary` and of `salary + 2000` would learn narrower brackets.
+/// False if a query fails, so that the repair of a failing source starts no cooldown.
+pub fn shifts_brackets(name: &BenchmarkName, former: &str, current: &str) -> bool {
+    let compared = match option::value(name).and_then(|value| option::edges(name, &value)) {
+        Some(edges) if option::may_have_published(name) => {
+            format!("width_bucket(value::numeric, {})", edges.inner)
+        }
+        // Setting the option again would end this cooldown.
+        None if cooldown::has_cause(name, CooldownCause::Brackets) => "value".to_owned(),
+        _ => return false,
     };
+    differs(name, &compared, former, current) == Some(true)
+}
 
+/// Tells the owner if somebody's value differs between two queries of `<name>_source`, or may
+/// differ. Blocks keep the former values until k of their members have changed.
+pub fn report_changed_values(name: &BenchmarkName, former: &str, current: &str) {
+    if cooldown::has_blocks(name) && differs(name, "value", former, current) != Some(false) {
+        error::benchmark::former_values(&name.view()).report(PgLogLevel::NOTICE);
+    }
+}
+
+/// Checks whether the expression `compared` differs for anybody. Returns `None` if a query fails.
+fn differs(name: &BenchmarkName, compared: &str, former: &str, current: &str) -> Option<bool> {
     let key = name.sql("subject::text COLLATE \"C\", dimensions[<series>] COLLATE \"C\"");
     let differs = format!(
         "SELECT count(*) > 0 FROM (
@@ -122,8 +127,5 @@ pub fn report_changed_values(name: &BenchmarkName, former: &str, current: &str) 
                           UNION ALL SELECT {key}, NULL, {compared} FROM ({current}) AS source) AS version (person, series, old, new)
              GROUP BY person, series HAVING max(old) <> max(new)) AS changed"
     );
-    // The call may be replacing a query that fails. Its values are then assumed to differ.
-    if attempt_unless_locked(|| name.read_many(|| query::is_true(&differs, &[]))) != Ok(false) {
-        report.report(level);
-    }
+    attempt_unless_locked(|| name.read_many(|| query::is_true(&differs, &[]))).ok()
 }
