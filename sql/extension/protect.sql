@@ -8,7 +8,7 @@ superusers included, can write every column, and so can the table's triggers. On
 
 A client's UPDATE that changes a primary key of one column fails, unless `maintained` or `server` lists it. An upsert by another
 unique key can send a new value, which is ignored. An upsert on a `maintained` or `server` key finds its row, if the client can read it.
-With a BEFORE INSERT trigger of yours, one on a composite or partial key fails with 23505, unless that trigger has to fill the column.
+It fails with 23505 if a trigger of yours ends that conflict, because the client's key would then be stored.
 A generated column may be listed; PostgreSQL itself keeps clients from writing it.
 
 If a protected column is dropped or renamed, a later column with its name is protected too.
@@ -30,6 +30,7 @@ Errors:
 - 22023: A column is listed twice.
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
+- 55000: An inheritance child of the table has no protection.
 
 Example:
 SELECT community_core.protect_columns('posts', maintained => '{like_count}', immutable => '{author_id}');
@@ -56,4 +57,4 @@ SELECT community_core.unprotect_columns('posts');
 $$;
 
 COMMENT ON FUNCTION protect_row() IS
-'Row trigger of protect_columns. Errors: 42501 for a column that cannot be changed, 23514 for a new row that does not start at a default.';
+'Row trigger of protect_columns. Errors: 42501 for a column that cannot be changed, 23505 for a new row with a client''s protected key, 23514 for a new row that does not start at a default.';

@@ -6,13 +6,15 @@
 //!
 //! Only rows that the current user can read count, so the result reveals nothing about hidden ones.
 
-use crate::pg::catalog::{self, lookup};
+use crate::pg::catalog::{self, columns, lookup, operators, quote_ident};
 use crate::pg::query::{self, Snapshot, Unpinned};
 use crate::pg::rows::row::{StoredColumn, TriggerTuple};
 use crate::pg::rows::unique_conflict::{self, Conflict, ConflictSearch};
 use crate::pg::transaction::row_lock;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
-use pgrx::pg_sys::{ItemPointerData, Oid};
+use pgrx::datum::DatumWithOid;
+use pgrx::pg_sys::Oid;
+use std::iter::zip;
 
 /// Returns true if `new` conflicts with a stored row of `table` that has the same value in `column`.
 pub fn repeats_stored_value(table: Oid, column: StoredColumn, new: &TriggerTuple) -> bool {
@@ -57,11 +59,11 @@ fn readable_conflicts(table: Oid, new: &TriggerTuple, search: ConflictSearch) ->
     // found".
     let find = || unique_conflict::find(new, search);
     let mut conflicts = attempt_unless_locked(find).unwrap_or_default();
-    conflicts.retain(|Conflict { row, columns, .. }| {
+    conflicts.retain(|conflict| {
         sources.iter().any(|source| {
-            may_read(*source, columns)
+            may_read(*source, &conflict.columns)
                 && (!catalog::is_row_security_active(*source)
-                    || attempt_unless_locked(|| is_visible(*source, table, *row)) == Ok(true))
+                    || attempt_unless_locked(|| is_visible(*source, table, conflict)) == Ok(true))
         })
     });
     conflicts
@@ -69,7 +71,7 @@ fn readable_conflicts(table: Oid, new: &TriggerTuple, search: ConflictSearch) ->
 
 /// Checks whether the policies of `source` show the current user a row of `table`, which is either
 /// `source` itself or one of its partitions.
-fn is_visible(source: Oid, table: Oid, row: ItemPointerData) -> bool {
+fn is_visible(source: Oid, table: Oid, conflict: &Conflict) -> bool {
     let name = lookup::RelationName::of(source).unwrap_or_default();
     let rows = if source == table {
         format!("ONLY {name} WHERE true")
@@ -79,8 +81,33 @@ fn is_visible(source: Oid, table: Oid, row: ItemPointerData) -> bool {
         let bounds = query::value::<String>(bounds, &[table.into()]);
         format!("{name} WHERE {}", bounds.as_deref().unwrap_or("true"))
     };
-    let sql = format!(
-        "SELECT true FROM {rows} AND tableoid OPERATOR(pg_catalog.=) $1 AND ctid OPERATOR(pg_catalog.=) $2"
-    );
-    query::is_true(Unpinned(&sql), &[table.into(), row.into()])
+    if catalog::may_select(source) {
+        let sql = format!(
+            "SELECT true FROM {rows} AND tableoid OPERATOR(pg_catalog.=) $1 AND ctid OPERATOR(pg_catalog.=) $2"
+        );
+        return query::is_true(Unpinned(&sql), &[table.into(), conflict.row.into()]);
+    }
+
+    // Privileges on single columns do not include `ctid`, so search for the row's key.
+    let mut sql = format!("SELECT true FROM {rows}");
+    let mut arguments = Vec::<DatumWithOid>::new();
+    let names = lookup::column_names(table, &conflict.columns);
+    for (name, value) in zip(names, &conflict.values) {
+        let column = quote_ident(&name);
+        let Some((value, stored)) = value.as_deref().zip(columns::named(table, &name)) else {
+            sql += &format!(" AND {column} IS NULL");
+            continue;
+        };
+        arguments.push(value.into());
+        let place = arguments.len();
+        let base_type = catalog::base_type(stored.type_oid);
+        sql += &if operators::equal(base_type, base_type).is_some() {
+            let equal = operators::qualified_equal(base_type, base_type);
+            let type_name = catalog::type_name(base_type, -1);
+            format!(" AND {column}::{type_name} {equal} ${place}::{type_name}")
+        } else {
+            format!(" AND {column}::pg_catalog.text OPERATOR(pg_catalog.=) ${place}")
+        };
+    }
+    query::is_true(Unpinned(&format!("{sql} LIMIT 1")), &arguments)
 }

@@ -13,9 +13,12 @@ errors! {
     has_function(column: &str, table: &str, function: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "column \"{column}\" of {table} cannot be changed directly",
         "Call {function}.";
-    uncertain_conflict(column: &str, table: &str) ERRCODE_UNIQUE_VIOLATION,
+    ended_conflict(column: &str, table: &str) ERRCODE_UNIQUE_VIOLATION,
         "a new row of {table} repeats a unique key with the protected column \"{column}\"",
         "Save an existing row with UPDATE, and insert a new one without {column}.";
+    unchecked_conflict(column: &str, table: &str) ERRCODE_UNIQUE_VIOLATION,
+        "a new row of {table} repeats a unique key with the protected column \"{column}\", and the protection is not set up for upserts on that key",
+        "As the table's owner, repeat the call of community_core.protect_columns.";
     not_a_trigger() ERRCODE_FEATURE_NOT_SUPPORTED,
         "protect_row can only be called as a trigger",
         "Call protect_columns.";

@@ -1,6 +1,7 @@
 //! Validates the arguments of `protect_columns`, and creates or drops its triggers. A module is a
 //! schema that the extension installs, such as `forum`.
 
+use super::key_check;
 use super::spec::Protection;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::{check, module_base, store};
@@ -40,6 +41,7 @@ pub fn attach(table: Oid, given: Protection) {
 
     // Another session may have changed the stored lists before the lock was acquired.
     store::write(table, &complete());
+    key_check::add_trigger(table);
 }
 
 /// Removes the protection, except that of a module. Returns false if the table had none.

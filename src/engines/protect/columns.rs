@@ -11,10 +11,11 @@
 //!
 //! An UPDATE that moves a row to another partition also fires the triggers of INSERT, which let the
 //! row pass. An INSERT keeps a `maintained` or `server` key that a stored row has, so that an upsert
-//! finds that row.
+//! finds that row, and fails if the row is inserted nevertheless.
 
+use super::notes::{self, Note};
 use super::spec::Protection;
-use super::{moves, order};
+use super::{key_check, order};
 use crate::attachment::{argument, upsert};
 use crate::error::{self, protect as errors};
 use crate::pg::catalog::constraints;
@@ -22,7 +23,6 @@ use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, lookup, triggers};
 use crate::pg::rows::column_default::{ColumnDefault, DefaultEvaluator, OwnMemory};
 use crate::pg::rows::row::{StoredColumn, TriggerTuple, is_same};
-use crate::pg::rows::unique_conflict::Conflict;
 use crate::pg::rows::upsert::WriteKind;
 use crate::pg::rows::{partition_move, unique_conflict};
 use crate::pg::writer;
@@ -58,6 +58,8 @@ struct ProtectedTable {
     unique_columns: Vec<i16>,
     /// The application has a BEFORE INSERT trigger, which can still change a new row.
     has_later_trigger: bool,
+    /// An AFTER INSERT trigger checks that no kept key was stored.
+    has_key_check: bool,
     /// The memory context of the columns' default expressions. Declared last, so that it is dropped
     /// after the fields that point into it.
     _memory: OwnMemory,
@@ -67,7 +69,6 @@ struct ProtectedColumn {
     name: String,
     stored: StoredColumn,
     is_timestamp: bool,
-    is_required: bool,
     default: ColumnDefault,
 }
 
@@ -110,11 +111,19 @@ pub fn protect<'a>(
         .service_role
         .is_some_and(|role| catalog::has_privileges_of(user, role));
     match (identity.is_before, old) {
-        (true, None) => protected.reset_to_defaults(&mut new, is_service),
+        (true, None) => {
+            protected.reset_to_defaults(&mut new, is_service);
+            if !is_service {
+                protected.note_sent_values(&new);
+            }
+        }
         (true, Some(old)) => protected.keep_old_values(&old, &mut new, is_service, kind),
         // A BEFORE trigger also fires for an upsert that ends as an UPDATE, and resetting the value
         // there would change `excluded` in ON CONFLICT DO UPDATE. So this is checked AFTER INSERT.
         (false, _) => {
+            if let Some(column) = protected.column_with_kept_key(&new, is_service) {
+                error::raise(errors::ended_conflict(&column.name, &protected.name));
+            }
             if !is_service && let Some(column) = protected.column_without_default(&new) {
                 error::raise(errors::starts_at_default(&column.name, &protected.name));
             }
@@ -148,6 +157,7 @@ impl ProtectedTable {
             is_superseded: order::is_superseded(trigger.name().unwrap_or_default(), relation.oid()),
             unique_columns: unique_conflict::key_columns(relation),
             has_later_trigger: triggers::may_fill_new_rows(&[relation.oid()]),
+            has_key_check: key_check::is_active(relation.oid()),
             tables: oids,
             origin,
             owner: catalog::owner(&catalog::open(origin)),
@@ -175,10 +185,24 @@ impl ProtectedTable {
         let is_moved = partition_move::is_arriving(trigger, self.origin);
         if is_moved {
             for column in self.checked_columns() {
-                moves::allow(self.tables[0], column.stored, new);
+                let note = Note::Moved(new.text(column.stored));
+                notes::add(self.tables[0], column.stored, note);
             }
         }
         is_moved
+    }
+
+    /// Keeps a new row from passing as a moved one. That is possible if the application's trigger
+    /// changes or skips a moved row, whose note then remains.
+    fn note_sent_values(&self, new: &TriggerTuple) {
+        if !self.has_later_trigger || self.tables[0] == self.origin {
+            return;
+        }
+        for column in self.checked_columns() {
+            if !column.has_default(new) {
+                notes::add(self.tables[0], column.stored, Note::SentValue);
+            }
+        }
     }
 
     /// Returns the columns whose submitted values are silently replaced: `maintained`, and also
@@ -201,44 +225,45 @@ impl ProtectedTable {
 
         // Keep a key with which the row conflicts, because it is then never inserted. Resetting one
         // key can end the conflict of another, so search until all remaining ones conflict.
-        let mut refused = None;
         while !keys.is_empty() {
             let numbers: Vec<_> = keys.iter().map(|(stored, _)| stored.number).collect();
-            let (lasting, uncertain): (Vec<_>, Vec<_>) =
-                upsert::lock_conflicts(self.tables[0], &numbers, new)
-                    .into_iter()
-                    .partition(|conflict| self.is_lasting(conflict));
-            let has =
-                |all: &[Conflict], number| all.iter().any(|one| one.columns.contains(&number));
-            let unknown = keys.extract_if(.., |(stored, _)| !has(&lasting, stored.number));
+            let conflicts = upsert::lock_conflicts(self.tables[0], &numbers, new);
+            let has_conflict = |number| conflicts.iter().any(|one| one.columns.contains(&number));
+            let unknown = keys.extract_if(.., |(stored, _)| !has_conflict(stored.number));
             let unknown: Vec<_> = unknown.collect();
             if unknown.is_empty() {
                 break;
             }
             new.replace(&unknown);
-
-            // A required column without a default is left to the trigger, which must fill it.
-            refused = refused.or(self.ignored_columns(is_service).find(|column| {
-                let number = column.stored.number;
-                has(&uncertain, number)
-                    && !has(&lasting, number)
-                    && numbers.contains(&number)
-                    && !(column.is_required && new.value(column.stored).is_none())
-            }));
         }
 
-        // Without its key, an upsert would insert a duplicate, unless another key finds the row.
-        if let Some(column) = refused
-            && upsert::lock_conflicts(self.tables[0], &self.unique_columns, new).is_empty()
-        {
-            error::raise(errors::uncertain_conflict(&column.name, &self.name));
+        // A later trigger can end the conflict, so the AFTER trigger must look for these values.
+        if !self.has_later_trigger {
+            return;
+        }
+        for (stored, _) in keys {
+            if !self.has_key_check {
+                let name = lookup::column_name(self.tables[0], stored.number).unwrap_or_default();
+                error::raise(errors::unchecked_conflict(&name, &self.name));
+            }
+            notes::add(self.tables[0], stored, Note::KeptKey(new.text(stored)));
         }
     }
 
-    /// Returns false if a later trigger could end the conflict through another column, and so store
-    /// the client's key. One that sets `slug` does that to a conflict on `(author_id, slug)`.
-    fn is_lasting(&self, conflict: &Conflict) -> bool {
-        !self.has_later_trigger || conflict.columns.len() == 1 && !conflict.is_partial
+    /// Returns a column of an inserted row whose value was kept only because of a conflict.
+    fn column_with_kept_key(
+        &self,
+        new: &TriggerTuple,
+        is_service: bool,
+    ) -> Option<&ProtectedColumn> {
+        if notes::is_empty() {
+            return None;
+        }
+        self.ignored_columns(is_service).find(|column| {
+            let stored = column.stored;
+            self.unique_columns.contains(&stored.number)
+                && notes::has(self.tables[0], stored, Note::KeptKey(new.text(stored)))
+        })
     }
 
     fn keep_old_values(
@@ -310,9 +335,14 @@ impl ProtectedTable {
 
     /// Returns a checked column that has neither its default nor a value from another partition.
     fn column_without_default(&self, new: &TriggerTuple) -> Option<&ProtectedColumn> {
-        self.checked_columns().find(|column| {
-            !moves::take(self.tables[0], column.stored, new) && !column.has_default(new)
-        })
+        let table = self.tables[0];
+        let was_moved = |column: StoredColumn| {
+            !notes::is_empty()
+                && !notes::has(table, column, Note::SentValue)
+                && notes::take(table, column, Note::Moved(new.text(column)))
+        };
+        self.checked_columns()
+            .find(|column| !was_moved(column.stored) && !column.has_default(new))
     }
 }
 
@@ -324,7 +354,6 @@ impl ProtectedColumn {
         let base_type = catalog::base_type(column.type_oid);
         column.generated.is_none().then(|| ProtectedColumn {
             is_timestamp: [pg_sys::TIMESTAMPTZOID, pg_sys::TIMESTAMPOID].contains(&base_type),
-            is_required: column.refuses_null(),
             default: memory.within(|| ColumnDefault::of(tables, &name)),
             stored: catalog::stored_column(&column),
             name,

@@ -1,6 +1,7 @@
 //! Defines the triggers of `protect_columns`, and updates and checks its column lists after a
 //! migration.
 
+use super::key_check::{self, INITIAL_TRIGGER};
 use super::order::{self, FIRST_TRIGGER, TRIGGER};
 use super::spec::Protection;
 use crate::attachment::feature::{Engine, FeatureHooks, FeatureSpec};
@@ -10,6 +11,7 @@ use crate::attachment::problem::{ProblemCollector, ProblemLevel};
 use crate::attachment::table::Table;
 use crate::attachment::trigger::TriggerDefinition;
 use crate::pg::query::{self, Snapshot};
+use crate::pg::writer;
 
 const FUNCTION: &str = "protect_row";
 
@@ -49,12 +51,12 @@ impl FeatureSpec for Protection {
             let first = TriggerDefinition::per_row(FIRST_TRIGGER, events, FUNCTION);
             triggers.push(first.only_if(order::needs_first_trigger));
         }
+
+        let after_insert = |name| TriggerDefinition::per_row(name, "AFTER INSERT", FUNCTION);
         if all().any(|lists| !lists.initial.is_empty() || !lists.functions.is_empty()) {
-            triggers.push(TriggerDefinition::per_row(
-                "_protect_initial",
-                "AFTER INSERT",
-                FUNCTION,
-            ));
+            triggers.push(after_insert(INITIAL_TRIGGER));
+        } else if all().any(|lists| !lists.maintained.is_empty() || !lists.server.is_empty()) {
+            triggers.push(after_insert(key_check::TRIGGER).only_if(key_check::has_trigger));
         }
         triggers
     }
@@ -110,6 +112,9 @@ impl FeatureHooks for Protection {
     /// An attached partition can bring triggers of its own.
     fn after_ddl(&self, table: &Table) {
         order::add_first_trigger(table.oid);
+        if !writer::has_settings_of_dump() {
+            key_check::add_trigger(table.oid);
+        }
     }
 
     fn create_call(&self, table: &Table) -> Option<String> {

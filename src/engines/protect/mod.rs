@@ -6,13 +6,15 @@
 //! protected columns.
 //!
 //! [`attach`] stores the column lists ([`spec`]) as the argument of the triggers, and [`columns`]
-//! enforces them. [`order`] makes that happen before the application's triggers, and [`moves`]
-//! exempts rows from another partition. [`feature`] keeps the lists valid through migrations.
+//! enforces them. [`order`] makes that happen before the application's triggers. [`notes`]
+//! tells the AFTER trigger what the BEFORE trigger saw, and [`key_check`] adds the former where an
+//! upsert needs it. [`feature`] keeps the lists valid through migrations.
 
 mod attach;
 mod columns;
 mod feature;
-mod moves;
+mod key_check;
+mod notes;
 pub mod order;
 pub mod spec;
 
@@ -51,7 +53,7 @@ fn unprotect_columns(table: Option<Regclass>) -> bool {
     attach::detach(required(table, "table").oid())
 }
 
-/// The function of both triggers that `protect_columns` creates. For example, if a client's UPDATE
+/// The function of the triggers that `protect_columns` creates. For example, if a client's UPDATE
 /// changes a column listed in `immutable`, it raises an error.
 #[pg_extern(
     sql = "CREATE FUNCTION protect_row() RETURNS trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"

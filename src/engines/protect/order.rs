@@ -5,8 +5,9 @@
 //! after `"Article_touch"`. A table with such a trigger gets a copy of ours under a name that sorts
 //! first, and `_protect_columns` then does nothing. It stays because modules are compared by name.
 
+use super::key_check;
 use super::spec::Protection;
-use crate::attachment::store;
+use crate::attachment::{module_script, store};
 use crate::pg::catalog::alter::{self, TriggerCopy};
 use crate::pg::catalog::{lookup, triggers};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
@@ -32,11 +33,17 @@ pub fn is_superseded(name: &str, table: Oid) -> bool {
     name == TRIGGER && triggers::on(&[table]).iter().any(is_first)
 }
 
-/// Runs after CREATE TRIGGER and ALTER TRIGGER … RENAME. A dump has [`FIRST_TRIGGER`] itself.
+/// Runs after CREATE TRIGGER and ALTER TRIGGER … RENAME. A dump has the added triggers itself.
 pub fn follow_named_trigger(table: Oid, name: &str) {
-    if name < TRIGGER && settings::follows_ddl() && !writer::has_settings_of_dump() {
-        for table in [vec![table], lookup::ancestors(table)].concat() {
+    if !settings::follows_ddl() || writer::has_settings_of_dump() {
+        return;
+    }
+    for table in [vec![table], lookup::ancestors(table)].concat() {
+        if name < TRIGGER {
             add_first_trigger(table);
+        }
+        if !module_script::is_running() {
+            key_check::add_trigger(table);
         }
     }
 }

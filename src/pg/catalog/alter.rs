@@ -63,6 +63,8 @@ pub enum TriggerCopy<'a> {
     Same,
     AfterEachDelete,
     Named(&'a str),
+    /// The copy of a row trigger, with this name.
+    AfterEachInsert(&'a str),
 }
 
 /// Creates a copy of a trigger on `table`. Skips a trigger with a WHEN clause, which is a user's
@@ -91,6 +93,11 @@ pub fn copy_trigger(trigger: Oid, table: Oid, copy: TriggerCopy) {
                     statement.events = pg_sys::TRIGGER_TYPE_DELETE as i16;
                 }
                 TriggerCopy::Named(name) => statement.trigname = utf8::to_server(name),
+                TriggerCopy::AfterEachInsert(name) => {
+                    statement.trigname = utf8::to_server(name);
+                    statement.timing = pg_sys::TRIGGER_TYPE_AFTER as i16;
+                    statement.events = pg_sys::TRIGGER_TYPE_INSERT as i16;
+                }
             }
 
             pg_sys::CreateTrigger(

@@ -6,6 +6,7 @@
 //! because `lower` is not leakproof.
 
 use super::row::{StoredColumn, TriggerTuple, is_same};
+use crate::pg::query::record;
 use crate::pg::trees::tree;
 use pgrx::pg_sys::ffi::pg_guard_ffi_boundary;
 use pgrx::{PgRelation, pg_sys};
@@ -35,7 +36,8 @@ pub struct Conflict {
     pub row: pg_sys::ItemPointerData,
     /// The columns that were compared: those of the index, and that of `SameValue`.
     pub columns: Vec<i16>,
-    pub is_partial: bool,
+    /// The stored row's values in `columns`, as text.
+    pub values: Vec<Option<String>>,
 }
 
 /// Returns the columns that the valid, non-deferrable unique indexes of the trigger's table use.
@@ -216,11 +218,16 @@ unsafe fn search(
             is_found = compared.is_none_or(has_same)
                 && (!(*scan).xs_recheck || zip(&keys, columns).all(matches));
         }
-        pg_sys::index_endscan(scan);
-        is_found.then(|| Conflict {
+        let text = |column: &i16| {
+            let type_oid = pg_sys::get_atttype((*table).rd_id, *column);
+            value_in(stored, *column).map(|value| record::output(value, type_oid))
+        };
+        let conflict = is_found.then(|| Conflict {
             row: (*stored).tts_tid,
+            values: used.iter().map(text).collect(),
             columns: used,
-            is_partial: !(*info).ii_Predicate.is_null(),
-        })
+        });
+        pg_sys::index_endscan(scan);
+        conflict
     }
 }

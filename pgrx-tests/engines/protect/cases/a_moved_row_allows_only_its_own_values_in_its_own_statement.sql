@@ -14,7 +14,10 @@ UPDATE members SET region = 'south' WHERE id = 1;
 SELECT test.fails($$INSERT INTO members VALUES (11, 'south', 'editor')$$, '23514', 'role');
 SELECT test.fails(format($$WITH moved AS (UPDATE members SET region = 'south' WHERE id = 2 RETURNING id)
                            INSERT INTO members SELECT 12, 'south', %s FROM moved$$, sent), '23514')
-FROM (VALUES ($$'admin'$$), ($$'member', true$$)) AS rows (sent);
+FROM (VALUES ($$'admin'$$), ($$'editor'$$), ($$'member', true$$)) AS rows (sent);
+SELECT test.fails($$WITH added AS (INSERT INTO members VALUES (12, 'south', 'editor') RETURNING id)
+                    UPDATE members SET region = 'south' FROM added WHERE members.id = 2$$, '23514', 'role');
 COMMIT;
-UPDATE members SET region = 'south' WHERE id = 3;
+WITH added AS (INSERT INTO members VALUES (13, 'south') RETURNING id)
+UPDATE members SET region = 'south' FROM added WHERE members.id = 3;
 SELECT test.equal(members::text, '(3,south,member,t)') FROM members WHERE id = 3;

@@ -37,3 +37,22 @@ CALL test.race('DELETE FROM memos WHERE id = test.id(4)',
     $$DO 'BEGIN SET LOCAL ROLE anon; INSERT INTO memos VALUES (test.id(4), ''raced'') ON CONFLICT (id) DO NOTHING; END'$$);
 SELECT test.equal(string_agg(body, ' ' ORDER BY body), 'deleted hidden omitted raced unknown') FROM memos WHERE id > test.id(9);
 SELECT test.equal(string_agg(body, ' '), 'old') FROM memos WHERE id <= test.id(9);
+
+-- Under row-level security, a client with privileges on single columns finds the same rows.
+REVOKE SELECT ON memos, coupons, events FROM anon;
+GRANT SELECT (id, body) ON memos TO anon;
+GRANT SELECT (code, slug, body) ON coupons TO anon;
+GRANT SELECT (id, at, body) ON events TO anon;
+ALTER TABLE coupons ENABLE ROW LEVEL SECURITY;
+ALTER TABLE events ENABLE ROW LEVEL SECURITY;
+CREATE POLICY visible ON coupons USING (true);
+CREATE POLICY visible ON events USING (true);
+DELETE FROM memos WHERE id <> test.id(2);
+INSERT INTO memos VALUES (test.id(1), 'old');
+SET ROLE anon;
+SELECT format('INSERT INTO %s VALUES (%s, %L) ON CONFLICT (%s) DO UPDATE SET body = excluded.body', name, key, target, target),
+       format('SELECT test.equal(string_agg(body, '' ''), %L) FROM %s', target, name)
+FROM (VALUES ('memos', 'test.id(1)', 'id'), ('events', $$1, '2020-01-01'$$, 'id, at'),
+             ('coupons', $$'SPRING', 'mine'$$, 'code'), ('coupons', $$'mine', 'SALE'$$, 'lower(slug)')) AS upserts (name, key, target) \gexec
+INSERT INTO memos VALUES (test.id(2), 'hidden') ON CONFLICT (id) DO UPDATE SET body = excluded.body;
+SELECT test.holds(id > test.id(9), 'the key of a hidden row is generated') FROM memos WHERE body = 'hidden';
