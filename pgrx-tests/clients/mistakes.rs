@@ -129,12 +129,16 @@ fn the_hint_for_a_missing_column_adds_one_that_takes_the_rollup_in_silence() {
 }
 
 #[test]
-fn an_average_in_an_integer_warns_until_its_hint_is_run() {
+fn an_average_in_an_integer_is_refused_until_its_hint_is_run() {
     let mut session = Session::with_tables();
     let call = "SELECT create_rollup('posts', 'stars', 'avg(stars)', 'likes')";
-    session.says(call, &["WARNING", "whole number"]);
+    session.says(call, &["ERROR", "whole number"]);
     session.follow_hint(call);
-    assert!(!session.run(call).contains("WARNING"));
+    let said = session.run(call);
+    assert!(
+        !said.contains("ERROR") && !said.contains("WARNING"),
+        "{said}"
+    );
 }
 
 #[test]

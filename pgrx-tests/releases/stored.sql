@@ -205,7 +205,7 @@ SELECT community_core.audit_tables(schema => 'choir');
 SELECT community_core.create_bracket_view('choir.rates', 'choir.tutors', 'id', 'rate', 'shares', '{30,40,50}', '{city}');
 UPDATE choir.tutors SET shares = false WHERE id = 1;
 
--- A copied value, a rollup with a doubt, and answers of declare_rows.
+-- A copied value, a count, and answers of declare_rows.
 CREATE SCHEMA library;
 CREATE TABLE library.readers (id int PRIMARY KEY, name text, loans int NOT NULL DEFAULT 0);
 CREATE TABLE library.books (id int PRIMARY KEY, deleted_at timestamptz);
@@ -220,7 +220,7 @@ SELECT community_core.declare_people('library.readers');
 SELECT community_core.declare_rows('library.loans', 'reader_id', 'own'), community_core.declare_rows('library.loans', 'clerk_id', 'no'),
        community_core.declare_rows('library.reminders', 'loan_id', 'shared');
 SELECT community_core.create_rollup('library.loans', 'is_live', 'max(deleted_at IS NULL)', 'library.books', '{id}', '{book_id}');
-INSERT INTO library.readers SELECT n, 'Reader ' || n, 50 FROM generate_series(1, 3) AS n;
+INSERT INTO library.readers SELECT n, 'Reader ' || n FROM generate_series(1, 3) AS n;
 INSERT INTO library.loans (id, book_id, reader_id, clerk_id) SELECT n, 1 + n % 2, n, 3 FROM generate_series(1, 3) AS n;
 INSERT INTO library.reminders SELECT id, id, 'Overdue' FROM library.loans;
 SELECT community_core.create_rollup('library.readers', 'loans', 'count(*)', 'library.loans', '{reader_id}');
@@ -290,7 +290,6 @@ BEGIN
     ASSERT EXISTS (SELECT FROM community_state.waiting_erasure WHERE is_mark), 'no marked person is stored';
     ASSERT EXISTS (SELECT FROM community_state.rule WHERE argument ~ 'unanswered'), 'no unanswered key is stored';
     ASSERT EXISTS (TABLE guild.average_fee) AND EXISTS (TABLE guild.guest_ages), 'a benchmark of the guild is empty';
-    ASSERT EXISTS (SELECT FROM community_core.status() WHERE check_name = 'rollup_doubt'), 'no doubt is stored';
     ASSERT to_regclass('library_audit.audit_log_seal_hashtext_idx') IS NOT NULL, 'no log has B-trees on its owners';
 END $$;
 

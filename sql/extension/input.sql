@@ -29,7 +29,9 @@ Errors:
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
 - 42804: A rule does not fit the column's type.
+- 428C9: A column is generated.
 - 42P01: The table has a quota and is outside a module's schema.
+- 55000: An inheritance child of the table has no rules.
 
 Example:
 SELECT community_core.create_value_rules('contacts', '{"email": "email", "note": "text 500"}');

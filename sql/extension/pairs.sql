@@ -19,8 +19,7 @@ COMMENT ON FUNCTION create_canonical_pair(regclass, text, text) IS
 $$Stores each pair of a table in one order: a trigger turns (b, a) into (a, b), and a CHECK enforces a < b.
 
 It swaps the ids of existing rows where necessary, and warns that their direction is lost. It also warns about a missing
-unique key, about a column whose name may refer to one side of the pair, and about ids that are named like those of Django's
-symmetrical many-to-many tables.
+unique key, and about a column whose name may refer to one side of the pair.
 
 It sets both columns NOT NULL, unless the column's
 foreign key is ON DELETE SET NULL or SET DEFAULT, or is deferrable without an action. If existing rows cause an error, its
@@ -39,6 +38,9 @@ Errors:
 - 42804: The columns have different types.
 - 42883: The type is not sortable.
 - 42P16: The table has a column for each side, such as `user1_note` and `user2_note`, or the ids reference different tables.
+  Or it looks like a symmetrical many-to-many table of Django, and has no CHECK on both ids.
+- 55000: Swapping existing rows would repeat a pair, or the table has a column that may depend on their direction: any
+  except times and keys. Or an inheritance child is no canonical pair.
 
 Example:
 SELECT community_core.create_canonical_pair('friendships', 'a', 'b');
@@ -73,7 +75,7 @@ Arguments:
 - target: The column of the chosen person.
 - choice: A boolean column, in which true means yes.
 - matches: A table of the same owner, unique on (scope, a, b). A CHECK, such as that of `create_canonical_pair`, must
-  enforce a < b.
+  enforce a < b. Its other columns need a default or must allow NULL.
 
 Errors:
 - 22004: A required argument is NULL.
@@ -82,7 +84,7 @@ Errors:
 - 42804: The column types are incompatible.
 - 42P07: The name of the side table is taken.
 - 42P16: A column is nullable, or `chooser` and `target` reference different tables.
-- 55000: A constraint is missing, or `choices` has partitions or children.
+- 55000: A constraint or default is missing, or `choices` has partitions or children.
 
 Example:
 SELECT community_core.create_mutual_choice('choices', '{event_id}', 'chooser', 'target', 'yes', 'matches');

@@ -48,12 +48,8 @@ The caller must own both tables. Clients that write to the child need no privile
 many stored values were replaced. Call the function again to repair or change the rollup.
 
 It warns about a missing index, another trigger that writes the column, and a function used by the parent that needs a search
-path. It also warns if the column has a unique index, has a foreign key that can block a deletion, or is an
-integer column that stores an average. Finally, it warns if rollups form a cycle of tables, or if the parent's rollups
-differ in `at_commit`.
-
-One more warning is repeated by `status()` until the next call for the column: the first rollup of a count or sum has
-removed more than half of the column's total.
+path. It also warns if the column has a unique index or a foreign key that can block a deletion, if rollups form a cycle
+of tables, or if the parent's rollups differ in `at_commit`.
 
 Arguments:
 - parent: The table that stores the value.
@@ -91,11 +87,12 @@ Errors:
 - 42501: The caller does not own both tables, or a partition of the child has another owner.
 - 42703: A column does not exist.
 - 42710: The column already aggregates other rows.
-- 42804: A column or a value has the wrong type.
+- 42804: A column or a value has the wrong type. An average needs `numeric(10, 0)` instead of `integer` to be rounded.
 - 42830: The tables do not have exactly one foreign key, or the parent's key is ambiguous, or it is not unique and the
   rollup cannot copy a value. Or the column has a foreign key with ON DELETE CASCADE.
 - 42P01: An expression refers to another table.
 - 42P17: An expression is not immutable, or has a subquery or a literal such as `'now'`.
+- 55000: The column's first rollup is a count or sum, and would remove more than half of the stored total.
 - 55P03: Concurrent transactions kept the tables from being free together.
 
 Example:

@@ -8,16 +8,17 @@
 //! To cover another way, add a variant to [`Bypass`], and detect it in [`Bypass::all_of`].
 
 use super::cause::{BypassedTriggers, Cause};
-use super::feature::Engine;
-use super::store::Attachment;
+use super::feature::{Engine, FeatureSpec};
+use super::store::{self, Attachment};
 use super::table::Table;
 use super::{module_script, stored_rules};
-use crate::error::attachment as errors;
+use crate::error::{self, attachment as errors};
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, quote_ident, scan, triggers};
 use crate::pg::query::{self, Snapshot};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::{Oid, panic::ErrorReport};
+use serde::de::DeserializeOwned;
 
 const SUBSCRIPTIONS: &str = "
 SELECT DISTINCT s.oid, s.subname::text FROM pg_subscription_rel r JOIN pg_subscription s ON s.oid = r.srsubid
@@ -110,6 +111,32 @@ fn was_created_here(part: &Attachment, subscription: &Subscription) -> bool {
     let rules = catalog::find("community_state", stored_rules::TABLE);
     part.id() > subscription.oid.to_u32()
         || !rules.is_some_and(is_subscribed) && part.rule_key().is_stored()
+}
+
+/// Refuses a new feature with row triggers if an inheritance child lacks it. Even an UPDATE of the
+/// table itself fires only the child's row triggers for the child's rows. TimescaleDB copies row
+/// triggers to its chunks.
+pub fn refuse_children<K: FeatureSpec + DeserializeOwned>(table: Oid) {
+    if lookup::is_partitioned(table) {
+        return;
+    }
+
+    let mut children = scan::with_descendants(table);
+    children.retain(|child| *child != table && !store::has::<K>(*child));
+    // A child is usually newer than its parent, and must get the feature before it.
+    children.sort_by_key(|child| child.to_u32());
+    let mut names = children.into_iter().filter_map(RelationName::of);
+    if let Some(child) = names.rfind(|name| !name.schema.starts_with("_timescaledb"))
+        && store::is_new::<K>(table)
+    {
+        let table = Table::existing(table).name.to_string();
+        let feature = K::engine().noun;
+        error::raise(errors::child_without_feature(
+            feature,
+            &table,
+            &child.to_string(),
+        ));
+    }
 }
 
 /// Warns in a create call. A module's script stays silent, because `status()` reports its tables.

@@ -5,23 +5,24 @@
 //! argument of its triggers. All rollups of a child table share one attachment, and each is a
 //! *part* of it. Other features have a single part.
 
-use super::bypass;
 use super::cause::{self, Cause};
 use super::feature::{Engine, FeatureSpec};
 use super::names::{NameHistory, NameResolver};
 use super::problem::{Problem, ProblemCollector, ProblemLevel};
-use super::store::Attachment;
+use super::store::{self, Attachment};
 use super::table::Table;
-use super::trigger;
+use super::{bypass, module_script, trigger};
 use crate::error;
 use crate::pg::catalog::citus;
 use crate::pg::catalog::lookup::{self, RelationName};
+use pgrx::PgLogLevel;
 use pgrx::pg_sys::{Oid, panic::ErrorReport};
 
 /// Raises the first error that keeps `spec` from working on the table, and warns of lesser
 /// problems.
 pub fn require_valid<K: FeatureSpec>(table: Oid, spec: &K) {
     require_that(table, |check| {
+        check.is_repair = module_script::is_running() || store::has::<K>(table);
         collect_problems(check, K::engine(), spec, true)
     });
     bypass::warn(K::engine(), &Table::existing(table));
@@ -44,7 +45,7 @@ pub fn require_that(table: Oid, find: impl FnOnce(&mut ProblemCollector)) {
         }
     }
     for cause in warnings {
-        pgrx::warning!("{cause}");
+        error::attachment::lesser_problem(&cause.to_string()).report(PgLogLevel::WARNING);
     }
 }
 
@@ -118,6 +119,7 @@ fn new_collector(
         without_index,
         wants_warnings,
         is_creating: false,
+        is_repair: false,
         problems: Vec::new(),
     }
 }

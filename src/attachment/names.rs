@@ -346,9 +346,20 @@ impl<'a> NameResolver<'a> {
                 let former = std::mem::replace(sql, found.sql.clone());
                 self.history.expressions.insert(former, found);
             }
-            Err(reason) => self.add_missing(errors::invalid_expression(sql, &reason)),
+            Err(reason) => {
+                let [sql, reason] = [sql.as_str(), &reason].map(without_alias);
+                self.add_missing(errors::invalid_expression(&sql, &reason))
+            }
         }
     }
+}
+
+/// Turns `t.approved` into `approved` for a message, because the user never wrote that alias.
+fn without_alias(text: &str) -> String {
+    let words = text.split_inclusive([' ', '(', '[']);
+    words
+        .map(|word| word.strip_prefix("t.").unwrap_or(word))
+        .collect()
 }
 
 /// Parses a stored expression as the table's owner, because constants can run the owner's code.

@@ -14,8 +14,8 @@ use crate::pg::catalog::unpinned::{self, TableWrite};
 use crate::pg::catalog::{lookup, operators, quote_ident};
 use crate::pg::query::{self, Record, Snapshot};
 use crate::pg::trees::comparisons::FragileComparison;
-use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
+use pgrx::pg_sys::{DATEOID, Oid, TIMESTAMPOID, TIMESTAMPTZOID};
 use std::collections::BTreeSet;
 
 pub enum ProblemLevel {
@@ -59,6 +59,8 @@ pub struct ProblemCollector<'a> {
     /// True in a create call, which also warns of risks that `status()` omits, such as an
     /// application's trigger that only might depend on the search path.
     pub is_creating: bool,
+    /// True in a create call of a module, or for a table that has the feature already.
+    pub is_repair: bool,
     pub problems: Vec<Problem>,
 }
 
@@ -197,12 +199,14 @@ impl ProblemCollector<'_> {
 
     /// Expects that an INSERT into `table` may omit every column that is not in `columns`.
     pub fn expect_no_other_required_columns(&mut self, table: &Table, columns: &[&str]) {
-        let name = &table.name;
-        for column in table.required_columns() {
-            if !columns.contains(&column.as_str()) {
-                let text = format!("column \"{column}\" of {name} is NOT NULL and has no default");
-                self.add_message(text, ProblemLevel::RefusesMigration);
-            }
+        let mut required = table.required_columns();
+        required.retain(|name| !columns.contains(&name.as_str()));
+        for column in required.iter().filter_map(|name| table.column(name)) {
+            let is_time = [DATEOID, TIMESTAMPOID, TIMESTAMPTZOID].contains(&column.base_type);
+            let default = if is_time { "now()" } else { "<value>" };
+            let quoted = quote_ident(&column.name);
+            let refusal = errors::required_column(&column.name, &column.table, &quoted, default);
+            self.refuse_unless_stored(refusal, self.is_repair);
         }
     }
 

@@ -123,6 +123,14 @@ pub fn has<K: FeatureSpec>(table: Oid) -> bool {
     !attachments::<K>(table).is_empty()
 }
 
+/// Returns false if a create call only changes or repairs feature `K`, whose triggers may be lost,
+/// or if it is a module's call.
+pub fn is_new<K: FeatureSpec + serde::de::DeserializeOwned>(table: Oid) -> bool {
+    !super::module_script::is_running()
+        && !has::<K>(table)
+        && stored_rules::definitions::<K>(&Table::existing(table).name).is_empty()
+}
+
 /// Returns all attachments of feature `K` in the database, without the copies on partitions.
 pub fn all<K: FeatureSpec>() -> Vec<Attachment> {
     let tables = trigger::tables_calling(K::engine().functions);

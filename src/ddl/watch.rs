@@ -100,15 +100,14 @@ fn without(tables: &[Oid], others: &[Oid]) -> Vec<Oid> {
 
 /// Rejects the migration with an error whose hint shows the part's detach call.
 pub fn refuse(part: &Attachment, problem: &str) -> ! {
-    error::raise(refusal(part, problem))
+    error::raise(refusal(part, problem, &part.detach_call()))
 }
 
-fn refusal(part: &Attachment, problem: &str) -> ErrorReport {
+fn refusal(part: &Attachment, problem: &str, detach_call: &str) -> ErrorReport {
     let title = part.title();
-    let detach_call = part.detach_call();
     match part.engine.cost_of_detaching {
-        Some(cost) => errors::breaks_at_a_cost(&title, problem, cost, &detach_call),
-        None => errors::breaks(&title, problem, &detach_call),
+        Some(cost) => errors::breaks_at_a_cost(&title, problem, cost, detach_call),
+        None => errors::breaks(&title, problem, detach_call),
     }
 }
 
@@ -383,7 +382,19 @@ impl Watch {
         } else {
             present
         };
-        let refusal = refusal(parts.get(*part)?, &problem.cause.to_string());
+
+        // A dropped column can break several rollups. If some were broken before, it is unknown
+        // which, so offer to remove only one.
+        let mut broken: Vec<_> = problems.iter().map(|(part, _)| *part).collect();
+        broken.dedup();
+        broken.retain(|other| other == part || self.tolerated == (0, 0));
+        let broken = broken.into_iter().filter_map(|part| parts.get(part));
+        let calls: Vec<_> = broken.map(Attachment::detach_call).collect();
+        let refusal = refusal(
+            parts.get(*part)?,
+            &problem.cause.to_string(),
+            &calls.join("; "),
+        );
 
         // Begin the hint with the problem's own, which keeps the feature. That of a missing column
         // is about a misspelled argument, and does not apply to a migration.

@@ -1,6 +1,9 @@
 //! Errors of value rules and quotas. They never show a rejected value, which may be huge or secret.
 
 errors! {
+    generated(column: &str, table: &str) ERRCODE_GENERATED_ALWAYS,
+        "column \"{column}\" of {table} is generated, so no rule sees its value",
+        "Give the rule to the columns from which it is computed.";
     refused(column: &str, table: &str, rule: &str) ERRCODE_CHECK_VIOLATION,
         "column \"{column}\" of {table} {rule}",
         "Change the value of {column}.";

@@ -188,14 +188,13 @@ mod tests {
     fn flags_and_people_of_another_type_are_an_error() {
         choices_and_matches();
         let yes = format!("INSERT INTO choices VALUES (1, '{B}', '{A}', true)");
-        for (table, column, of) in [
-            ("choices_mutual", "low_yes", "text USING 'xx'"),
-            ("choices_mutual", "high_yes", "numeric USING 1"),
+        for (column, of, code) in [
+            ("low_yes", "text USING 'xx'", "42883"),
+            ("high_yes", "numeric USING 1", "42804"),
         ] {
             says(1, A, B, true);
-            let altered = format!("ALTER TABLE {table} ALTER {column} TYPE {of}; {yes}");
-            let code = failure(&altered);
-            assert!(code == "42804" || code == "42883", "{column}: {code}");
+            let altered = format!("ALTER TABLE choices_mutual ALTER {column} TYPE {of}; {yes}");
+            assert_eq!(failure(&altered), code, "{column}");
         }
         run("ALTER TABLE choices ALTER target TYPE text");
         assert_eq!(failure(&yes), "42804");

@@ -59,6 +59,7 @@ mod tests {
         );
         run(
             "SELECT community_core.drop_counter('s.likes', 'post_id', 's.posts', 'likes');
+             UPDATE s.posts SET likes = 0;
              SELECT community_core.create_counter('s.likes', 'again', 's.posts', 'likes');
              INSERT INTO s.likes (again) VALUES (2), (2)",
         );

@@ -88,8 +88,9 @@ CREATE TABLE totals (amount int);
 COMMENT ON COLUMN totals.amount IS 'Maintained by community_core.';
 CREATE TABLE idols (id int PRIMARY KEY, fans int NOT NULL DEFAULT 0);
 CREATE TABLE fans (idol_id int PRIMARY KEY REFERENCES idols);
-INSERT INTO idols VALUES (1, 900);
 SELECT create_rollup('idols', 'fans', 'count(*)', 'fans');
+SELECT replace(replace(pg_get_triggerdef(oid), 'CREATE', 'CREATE OR REPLACE'), '"kind"', '"doubts":["lower_total"],"kind"')
+FROM pg_trigger WHERE tgrelid = 'fans'::regclass AND tgname ~ '^maintain_counter' \gexec
 CREATE TABLE picks (one int, other int, yes boolean, PRIMARY KEY (one, other));
 CREATE TABLE matches (one int, other int, PRIMARY KEY (one, other), CHECK (one < other));
 SELECT create_mutual_choice('picks', '{}', 'one', 'other', 'yes', 'matches');

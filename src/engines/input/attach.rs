@@ -5,7 +5,7 @@ use super::quota_settings;
 use super::rule::ValueRule;
 use super::spec::{Quota, Sentences, ValueRules};
 use crate::attachment::locks::SetupLocks;
-use crate::attachment::{check, module_base, module_script, store};
+use crate::attachment::{bypass, check, module_base, module_script, store};
 use crate::error;
 use crate::pg::arguments::Document;
 use crate::pg::catalog::{self, lookup, qualified_name};
@@ -33,6 +33,9 @@ pub fn attach(table: Oid, columns: TextMap, sentences: TextMap, quota: Option<St
         columns,
         ..ValueRules::default()
     };
+    if !given.columns.is_empty() {
+        bypass::refuse_children::<ValueRules>(table);
+    }
     check::require_valid(table, &given);
     let sentences = by_column(&catalog::open(table), sentences);
     if !module_script::is_running() {

@@ -7,10 +7,11 @@ use super::spec::{Quota, Sentences, ValueRules};
 use crate::attachment::feature::{Engine, FeatureHooks, FeatureSpec};
 use crate::attachment::literal::{document, nullable};
 use crate::attachment::names::NameResolver;
-use crate::attachment::problem::{ProblemCollector, ProblemLevel};
+use crate::attachment::problem::ProblemCollector;
 use crate::attachment::stored_rules::definitions;
 use crate::attachment::table::Table;
 use crate::attachment::trigger::TriggerDefinition;
+use crate::attachment::{module_script, store};
 use crate::error::input as errors;
 use crate::pg::rows::value::TypeFamily;
 use std::collections::BTreeMap;
@@ -68,10 +69,10 @@ impl FeatureSpec for ValueRules {
             if !ValueRule::read(rule)?.fits(TypeFamily::of(column.base_type)) {
                 check.refuse(errors::wrong_type(name, rule));
             } else if column.is_generated {
-                let table = column.table;
-                let text =
-                    format!("column \"{name}\" of {table} is generated, so no rule sees its value");
-                check.add_message(text, ProblemLevel::RefusesMigration);
+                let is_stored = module_script::is_running()
+                    || store::read::<ValueRules>(check.table.oid)
+                        .is_some_and(|stored| stored.columns.contains_key(name));
+                check.refuse_unless_stored(errors::generated(name, &column.table), is_stored);
             }
         }
         Some(())

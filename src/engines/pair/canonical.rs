@@ -7,7 +7,7 @@ use super::setup::{add_order_check, altering_tables, has_strict_check, is_ordere
 use super::spec::CanonicalPair;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
-use crate::attachment::{argument, check, module_script, store};
+use crate::attachment::{argument, bypass, check, store};
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::lookup;
@@ -26,6 +26,7 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
     catalog::require_own_table(table);
     check::refuse_citus(&[table]);
     lock_for_create(&Table::existing(table), pair);
+    bypass::refuse_children::<CanonicalPair>(table);
     check::require_valid(table, pair);
 
     let table = Table::existing(table);
@@ -37,16 +38,16 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
     let path = TriggerPath::derive(table.owner, &[(table.oid, TableWrite::Update(&columns))]);
     let warnings = path.warnings();
 
+    let is_new = store::is_new::<CanonicalPair>(table.oid);
     altering_tables(table.owner, &[table.oid], || {
-        let is_first_call = !store::has::<CanonicalPair>(table.oid) && !module_script::is_running();
-        // Warn of a Django many-to-many table before `inspect` rejects pairs that are stored in
-        // both directions. Django needs both rows, but that error's hint suggests merging or
-        // deleting them.
-        if is_first_call {
-            existing_rows::warn_of_symmetry(&table, pair);
+        // Refuse a Django many-to-many table before `inspect` rejects pairs that are stored in both
+        // directions. Django needs both rows, but that error's hint suggests merging or deleting
+        // them.
+        if is_new {
+            existing_rows::refuse_symmetry(&table, pair, &less);
         }
-        existing_rows::inspect(&table, pair, &less);
-        if is_first_call {
+        existing_rows::inspect(&table, pair, &less, is_new);
+        if is_new {
             existing_rows::warn_of_sides(&table, pair);
         }
         store::write(table.oid, pair);
@@ -58,7 +59,7 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
         let any_reversed = format!("SELECT true FROM {name} WHERE {is_reversed} LIMIT 1");
         if Snapshot::Latest.run(|| query::is_true(&any_reversed, &[])) {
             for warning in warnings {
-                warning!("{warning}");
+                warning.report();
             }
             let swap =
                 format!("UPDATE {name} SET {low} = {high}, {high} = {low} WHERE {is_reversed}");

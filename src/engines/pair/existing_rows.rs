@@ -2,7 +2,7 @@
 //! (2, 1) into (1, 2). Reports rows that prevent this, and columns whose meaning it may change.
 
 use super::setup::is_ordered;
-use super::sides::{names_a_side, other_columns};
+use super::sides::{directed_columns, names_a_side, other_columns};
 use super::spec::CanonicalPair;
 use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
@@ -12,9 +12,9 @@ use crate::pg::query::{self, Snapshot};
 use pgrx::PgLogLevel;
 
 /// Raises an error for a row such as (1, 1), or for (1, 2) beside (2, 1) if swapping would violate
-/// a unique key on both id columns that is neither partial nor deferrable. Otherwise warns of rows
-/// that will be swapped or become duplicates. Must run as the table's owner.
-pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
+/// a unique key on both id columns that is neither partial nor deferrable. If the pair `is_new`,
+/// also refuses a swap that loses more than the order of the ids. Must run as the table's owner.
+pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str, is_new: bool) {
     if is_ordered(table, &pair.low, &pair.high) {
         return;
     }
@@ -85,31 +85,30 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
         .collect::<Vec<_>>()
         .join(" and ");
 
-    match (twice, selves) {
-        (Some(_), _) if !keys.is_empty() => {
-            error::raise(errors::stored_twice(&name, &faults, &list))
-        }
-        (_, Some(_)) => error::raise(errors::stored_with_itself(&name, &faults, &list)),
-        (Some(_), None) => {
-            let list =
-                format!("SELECT {low}, {high} FROM {name} GROUP BY 1, 2 HAVING count(*) > 1;");
-            errors::become_equal(&name, &faults, &list).report(PgLogLevel::WARNING);
-        }
-        (None, None) => (),
+    if twice.is_some() && !keys.is_empty() {
+        error::raise(errors::stored_twice(&name, &faults, &list));
     }
+    if selves.is_some() {
+        error::raise(errors::stored_with_itself(&name, &faults, &list));
+    }
+    let Some((count, example)) = find(&is_reversed) else {
+        return;
+    };
 
-    if let Some((count, example)) = find(&is_reversed) {
-        let rows = format!("{count} {}", if count == 1 { "row" } else { "rows" });
-        let mut others = other_columns(table, pair);
-        let key = table.primary_key();
-        others.retain(|column| !key.contains(column));
-        let warning = if others.is_empty() {
-            errors::rows_swapped(&name, &rows, &example)
-        } else {
-            errors::columns_not_swapped(&name, &rows, &example, &ident_list(&others))
-        };
-        warning.report(PgLogLevel::WARNING);
+    let rows = format!("{count} {}", if count == 1 { "row" } else { "rows" });
+    let swap =
+        format!("UPDATE {name} SET {low} = {high}, {high} = {low} WHERE {high} {less} {low}");
+    if is_new && twice.is_some() {
+        error::raise(errors::become_equal(&name, &faults, &swap));
     }
+    let directed = directed_columns(table, pair);
+    if is_new && !directed.is_empty() {
+        let columns = ident_list(&directed);
+        error::raise(errors::columns_not_swapped(
+            &name, &rows, &example, &columns, &swap,
+        ));
+    }
+    errors::rows_swapped(&name, &rows, &example).report(PgLogLevel::WARNING);
 }
 
 /// Warns of a column without a twin, such as `friend_since`, whose name may or may not refer to one
@@ -123,16 +122,27 @@ pub fn warn_of_sides(table: &Table, pair: &CanonicalPair) {
     }
 }
 
-/// Warns if the table looks like the one that Django creates for `ManyToManyField("self")`. Django
-/// searches only one of the two columns, so it needs a row for each direction.
-pub fn warn_of_symmetry(table: &Table, pair: &CanonicalPair) {
+/// Refuses a table that looks like the one that Django creates for `ManyToManyField("self")`.
+/// Django searches only one of the two columns, so it needs a row for each direction. A CHECK on
+/// both ids shows that the table is the application's own.
+pub fn refuse_symmetry(table: &Table, pair: &CanonicalPair, less: &str) {
     let are_djangos = |from: &str, to: &str| {
         let rest = from.strip_prefix("from_");
         rest.is_some() && rest == to.strip_prefix("to_")
     };
     if (are_djangos(&pair.low, &pair.high) || are_djangos(&pair.high, &pair.low))
         && other_columns(table, pair) == ["id"]
+        && let Some((low, high)) = table.column(&pair.low).zip(table.column(&pair.high))
+        && !table.has_check_on(&[&low, &high])
     {
-        errors::symmetrical_relation(&table.name.to_string()).report(PgLogLevel::WARNING);
+        let order = format!(
+            "{} {less} {}",
+            quote_ident(&low.name),
+            quote_ident(&high.name)
+        );
+        error::raise(errors::symmetrical_relation(
+            &table.name.to_string(),
+            &order,
+        ));
     }
 }

@@ -3,8 +3,9 @@
 
 use super::spec::CanonicalPair;
 use crate::attachment::table::Table;
-use crate::pg::catalog::columns;
+use crate::pg::catalog::{columns, constraints};
 use crate::text::secret;
+use pgrx::pg_sys::{DATEOID, TIMESTAMPOID, TIMESTAMPTZOID};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns true if `column` contains a word or number, other than `id`, that occurs in the name of
@@ -44,6 +45,23 @@ pub fn other_columns(table: &Table, pair: &CanonicalPair) -> Vec<String> {
     let mut all = columns::all(table.oid);
     all.retain(|one| one.generated.is_none() && one.name != pair.low && one.name != pair.high);
     all.into_iter().map(|column| column.name).collect()
+}
+
+/// Returns the columns whose meaning may depend on the order of the ids, as `status = 'pending'`
+/// does if the first person has asked. Times and keys do not, unless they are named after a side.
+pub fn directed_columns(table: &Table, pair: &CanonicalPair) -> Vec<String> {
+    let mut keys: BTreeSet<_> = table.unique_keys(None).into_iter().flatten().collect();
+    for key in constraints::foreign_keys(table.oid) {
+        keys.extend(key.column_names());
+    }
+    let is_time = |name: &str| {
+        let column = table.column(name);
+        column.is_some_and(|one| [DATEOID, TIMESTAMPOID, TIMESTAMPTZOID].contains(&one.base_type))
+    };
+
+    let mut all = other_columns(table, pair);
+    all.retain(|name| names_a_side(name, pair) || !(keys.contains(name) || is_time(name)));
+    all
 }
 
 fn words_and_numbers(name: &str) -> BTreeSet<String> {

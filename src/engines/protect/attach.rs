@@ -4,7 +4,7 @@
 use super::key_check;
 use super::spec::Protection;
 use crate::attachment::locks::SetupLocks;
-use crate::attachment::{check, module_base, store};
+use crate::attachment::{bypass, check, module_base, store};
 use crate::error;
 use crate::pg::catalog::{self, lookup};
 use pgrx::pg_sys::Oid;
@@ -29,6 +29,9 @@ pub fn attach(table: Oid, given: Protection) {
         .for_write(table, &complete())
         .acquire();
 
+    if given.columns().next().is_some() {
+        bypass::refuse_children::<Protection>(table);
+    }
     check::require_valid(table, &given);
     let mut seen = HashSet::new();
     for name in given.columns() {

@@ -75,13 +75,12 @@ pub struct Rollup {
     pub doubts: Vec<Doubt>,
 }
 
-/// Why `create_rollup` suspects that it has accepted a wrong definition. It has no values from the
-/// tables, because every role can read a trigger's argument.
+/// Why a stored rollup may have a wrong definition. `create_rollup` refuses both causes, so only
+/// rollups from before 0.14.0 have one.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Doubt {
     /// The call had no `parent_key`, and the parent's primary key may be unrelated to `child_key`.
-    /// Only releases before 0.14.0 have accepted such a call.
     AssumedKey,
     /// The first recount left less than half of the total that the column had stored.
     LowerTotal,

@@ -39,6 +39,13 @@ pub struct PathWarning {
     pub remedy: String,
 }
 
+impl PathWarning {
+    pub fn report(&self) {
+        crate::error::attachment::lesser_problem(&self.to_string())
+            .report(pgrx::PgLogLevel::WARNING);
+    }
+}
+
 impl std::fmt::Display for PathWarning {
     fn fmt(&self, out: &mut std::fmt::Formatter) -> std::fmt::Result {
         write!(out, "{}: {}", self.reason, self.remedy)
@@ -232,6 +239,6 @@ pub fn search_path() -> Vec<String> {
 
 pub fn warn(table: Oid, write: TableWrite) {
     for trigger in find_all(table, write) {
-        pgrx::warning!("{trigger}");
+        trigger.report();
     }
 }

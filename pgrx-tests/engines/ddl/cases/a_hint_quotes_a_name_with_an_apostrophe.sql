@@ -35,7 +35,7 @@ SELECT create_audit_log('"Bob''s log"');
 INSERT INTO "Bob's log" VALUES (1, 'signed');
 CALL run_hint($$ALTER TABLE "Bob's log" DROP deed$$, 'drop_audit_log');
 
-CREATE TABLE "Ada's matches" (a int, b int);
+CREATE TABLE "Ada's matches" (a int, b int, UNIQUE (a, b));
 SELECT test.fails($$SELECT create_mutual_choice('"Ada''s"', '{}', 'a', 'b', 'yes', '"Ada''s matches"')$$,
                   '55000', $$create_canonical_pair\('public."Ada''s matches"'$$);
 CREATE TABLE consents (user_id int, category text, enabled boolean);

@@ -11,7 +11,7 @@ SET community_core.follow_ddl = off;
 ALTER TABLE comment RENAME hidden TO is_hidden;
 SELECT test.equal(max(level), 'warn') FROM community_core.status() WHERE check_name = 'follow_ddl';
 RESET community_core.follow_ddl;
-SELECT test.holds(max(detail) LIKE '%t.hidden does not exist%') FROM community_core.status() WHERE check_name = 'attachment';
+SELECT test.holds(max(detail) LIKE '%column hidden does not exist%') FROM community_core.status() WHERE check_name = 'attachment';
 -- The old damage refuses no other migration.
 ALTER TABLE post RENAME TO article;
 ALTER TABLE comment RENAME is_hidden TO hidden;

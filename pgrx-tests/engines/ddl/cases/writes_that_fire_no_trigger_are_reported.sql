@@ -5,8 +5,20 @@ SET search_path = public, community_core;
 CREATE VIEW bypassed AS SELECT * FROM status() WHERE check_name = 'attachment';
 \set run 'psql -qXAt -c "SET search_path = public, community_core" 2>&1 -c'
 CREATE TABLE users (id int PRIMARY KEY, pay int, shares boolean, name text, made_at timestamptz, friend int);
--- Only a benchmark that is older than the child is accepted.
+CREATE TABLE old_users () INHERITS (users);
+CREATE TABLE row_calls AS SELECT unnest(ARRAY[
+    $$SELECT protect_columns('users', immutable => '{name}')$$, $$SELECT create_value_rules('users', '{"name": "text 20"}')$$,
+    $$SELECT create_canonical_pair('users', 'id', 'friend')$$]) AS call;
+SET client_min_messages = error;
+BEGIN;
+SELECT test.fails(call, '55000', 'same call for public.old_users first') FROM row_calls;
+SELECT replace(call, 'users', 'old_users'), call FROM row_calls \gexec
+ROLLBACK;
+
+-- These features and a benchmark are accepted if they are older than the child.
+DROP TABLE old_users;
 SELECT benchmark_table('pay', 'users', 'id', 'pay', 'shares');
+TABLE row_calls \gexec
 CREATE TABLE old_users () INHERITS (users);
 CREATE TABLE calls AS SELECT unnest(ARRAY[
     $$audit_changes('users')$$, $$benchmark_table('pay', 'users', 'id', 'pay', 'shares')$$,

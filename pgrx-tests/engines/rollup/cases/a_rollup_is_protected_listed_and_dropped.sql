@@ -4,11 +4,11 @@
 CREATE DOMAIN money2 AS numeric(8, 2);
 CREATE TABLE post (id int PRIMARY KEY, title text, comments int NOT NULL, tips money2 DEFAULT 0, last_at timestamptz, made date NOT NULL DEFAULT now());
 CREATE TABLE comment (id serial PRIMARY KEY, post_id int REFERENCES post, tip numeric(8, 3), at timestamptz, extra json);
-INSERT INTO post VALUES (1, 'a', 7), (2, 'b', 0);
+INSERT INTO post VALUES (1, 'a', 2), (2, 'b', 0);
 INSERT INTO comment (post_id, at) VALUES (1, '2026-01-01');
-SELECT test.equal(string_agg(c::text, ' '), '(1,7,1)', 'key, stored count and true count')
+SELECT test.equal(string_agg(c::text, ' '), '(1,2,1)', 'key, stored count and true count')
 FROM community_core.compare_rollup('post', 'comments', 'count(*)', 'comment') c;
-SELECT test.equal(sum(comments), 7, 'stored count after the comparison') FROM post;
+SELECT test.equal(sum(comments), 2, 'stored count after the comparison') FROM post;
 
 SELECT community_core.create_rollup('post', 'comments', 'count(*)', 'comment');
 SELECT community_core.create_rollup('post', 'tips', 'sum(tip)', 'comment');

@@ -40,9 +40,13 @@ ALTER TABLE posts DROP CONSTRAINT posts_site_number_fkey;
 SELECT test.equal(chosen_key(columns, '{site}'), expected, columns)
 FROM (VALUES ('id serial PRIMARY KEY', 'id'), ('id serial PRIMARY KEY, name text UNIQUE, UNIQUE (id, name)', 'id'),
              ('id serial PRIMARY KEY, site bigint UNIQUE', $$'id' or 'site'$$), ('id uuid PRIMARY KEY, site int UNIQUE', $$'site'$$)) AS tables (columns, expected);
-SELECT test.equal(chosen_key('id serial PRIMARY KEY, site int UNIQUE DEFERRABLE', '{site}'), $$'id' or 'site'$$, 'a deferrable key');
+SELECT test.equal(chosen_key('id serial PRIMARY KEY, site int UNIQUE DEFERRABLE', '{site}'), $$'id'$$, 'a deferrable key');
 SELECT test.equal(chosen_key('id serial PRIMARY KEY, site int, deleted_at date', '{site}',
-                             'CREATE UNIQUE INDEX ON stats (site) WHERE deleted_at IS NULL'), $$'id' or 'site'$$, 'a partial key');
+                             'CREATE UNIQUE INDEX ON stats (site) WHERE deleted_at IS NULL'), $$'id'$$, 'a partial key');
+CREATE TABLE sites (id serial PRIMARY KEY, site int UNIQUE DEFERRABLE, n int);
+\set said `psql -qXAt -c "SELECT community_core.create_rollup('sites', 'n', 'count(*)', 'posts', '{site}')" 2>&1`
+SELECT substring(:'said' FROM 'ALTER TABLE.*\(site\)') \gexec
+SELECT create_rollup('sites', 'n', 'count(*)', 'posts', '{site}', '{site}'), drop_rollup('sites', 'n');
 
 -- A copy without parent_key would compare threads.id with the link's own id.
 CREATE TABLE threads (id int PRIMARY KEY, is_live boolean);

@@ -6,6 +6,9 @@ DECLARE
     label text := concat_ws(', ', aggregate, filter, index);
 BEGIN
     CREATE TABLE forms (id int PRIMARY KEY, result int);
+    IF aggregate LIKE 'avg%' THEN
+        ALTER TABLE forms ALTER result TYPE numeric(10, 0);
+    END IF;
     CREATE TABLE answers (id serial, form_id int REFERENCES forms, kind text, answer text);
     EXECUTE format('CREATE INDEX ON answers ' || index, filter);
     INSERT INTO forms VALUES (1), (2);
@@ -15,12 +18,12 @@ BEGIN
     INSERT INTO answers (form_id, kind, answer) VALUES (1, NULL, 'some');
     INSERT INTO answers (form_id, kind, answer) VALUES (1, 'number', '7');
     INSERT INTO answers (form_id, kind, answer) VALUES (1, 'number', '3'), (1, 'number', NULL), (2, NULL, 'none'), (2, 'text', 'no');
-    PERFORM test.equal(result, expected[1], label) FROM forms WHERE id = 1;
+    PERFORM test.equal(result::int, expected[1], label) FROM forms WHERE id = 1;
 
     UPDATE answers SET kind = NULL, answer = 'seven' WHERE answer = '7';
     DELETE FROM answers WHERE answer = 'some';
     DELETE FROM answers WHERE answer IN ('3', 'none');
-    PERFORM test.equal(result, expected[2], label) FROM forms WHERE id = 1;
+    PERFORM test.equal(result::int, expected[2], label) FROM forms WHERE id = 1;
     PERFORM test.equal(sum(wrong), 0, label) FROM community_core.counter_drift();
 
     PERFORM community_core.drop_rollup('forms', 'result');

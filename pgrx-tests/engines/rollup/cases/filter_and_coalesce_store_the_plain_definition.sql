@@ -32,6 +32,7 @@ FROM (VALUES ('n', 'count(*) FILTER (WHERE shown)', 'points', '42804', 'not a co
              ('n', 'coalesce(last(points ORDER BY id), 0)', NULL, '0A000', 'inside'),
              ('top', 'coalesce(max(points), 0.5)', NULL, '0A000', 'cannot store'),
              ('top', 'coalesce(max(points), ''none'')', NULL, '0A000', 'cannot store'),
+             ('seen', 'coalesce(max(at), ''now'')', NULL, '42P17', 'fixed time'),
              ('flag', 'bool_or(shown)', NULL, '0A000', 'max\(condition\)'),
              ('mean', 'avg(points::float8)', NULL, '42804', '::numeric'),
              ('mean', 'sum(at - at)', NULL, '42804', 'extract\(epoch'))

@@ -6,7 +6,7 @@ use crate::engines::rollup::queries::group::Group;
 use crate::engines::rollup::queries::indexes::Indexes;
 use crate::engines::rollup::queries::rollup_sql::Method;
 use crate::engines::rollup::registry::{self, rollups_of};
-use crate::engines::rollup::resolve::{INTEGERS, find_table, is_copy};
+use crate::engines::rollup::resolve::{find_table, is_copy};
 use crate::engines::rollup::spec::{Rollup, RollupKind};
 use crate::error::rollup as errors;
 use crate::pg::catalog::constraints::{self, ForeignKey, KeyAction};
@@ -56,18 +56,6 @@ pub fn warn_of_missing_index(rollup: &Rollup, child: Oid, parent: Oid) {
 
     if let Some(statement) = Indexes::of(search, &table).missing() {
         errors::missing_index(&rollup.title(), &qualified_name(&table), &statement)
-            .report(PgLogLevel::WARNING);
-    }
-}
-
-/// Warns that an integer column rounds an average. A type such as `numeric(5, 0)` gets no warning,
-/// because it shows that rounding is intended.
-pub fn warn_of_rounding(rollup: &Rollup, parent: Oid) {
-    let column = catalog::column(&open(parent), &rollup.column);
-    if rollup.kind == RollupKind::Average && INTEGERS.contains(&catalog::base_type(column.type_oid))
-    {
-        let quoted = catalog::quote_ident(&column.name);
-        errors::rounded_average(&rollup.title(), &rollup.parent, &quoted)
             .report(PgLogLevel::WARNING);
     }
 }

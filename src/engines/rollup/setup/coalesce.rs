@@ -9,6 +9,7 @@ use crate::pg::catalog::{self, quote_ident};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt;
+use crate::pg::trees::expression;
 use pgrx::PgRelation;
 use pgrx::pg_sys::{INT2OID, INT4OID, INT8OID, NUMERICOID};
 
@@ -22,6 +23,12 @@ pub fn require_no_effect(rollup: &Rollup, parent: &PgRelation, constant: &str, a
 
     let column = catalog::column(parent, &rollup.column);
     as_owner(catalog::owner(parent), || {
+        // `'now'` is only a string until it gets the column's type.
+        let literal = literal_if_equal(&column, constant, constant);
+        if let Some(literal) = &literal {
+            expression::refuse_frozen_times("aggregate", constant, literal);
+        }
+
         let empty = empty_value(rollup, parent).unwrap_or("NULL".to_owned());
         if literal_if_equal(&column, &empty, constant).is_some() {
             return;
@@ -31,7 +38,7 @@ pub fn require_no_effect(rollup: &Rollup, parent: &PgRelation, constant: &str, a
         }
 
         let name = quote_ident(&column.name);
-        error::raise(match literal_if_equal(&column, constant, constant) {
+        error::raise(match literal {
             Some(value) => {
                 errors::coalesce_is_not_default(aggregate, &rollup.parent, &name, &value)
             }

@@ -1,18 +1,16 @@
-//! Reports rollups that `create_rollup` has accepted, but whose definition may be wrong. Most
-//! migration tools hide its warnings. So each [`Doubt`] is stored with the rollup, and `status()`
-//! and `doctor()` report it until the next call for that column replaces the definition.
+//! Keeps a rollup with a wrong definition from replacing the application's own counts, and lets
+//! `status()` report each [`Doubt`] that an earlier release has stored with a rollup.
 
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::{Fix, select};
-use crate::engines::rollup::registry::{self, rollups_of};
 use crate::engines::rollup::repair::inspect;
 use crate::engines::rollup::spec::{Doubt, Rollup};
-use crate::error::rollup as errors;
+use crate::error::{self, rollup as errors};
 use crate::pg::catalog::{quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
+use pgrx::AnyNumeric;
 use pgrx::pg_sys::Oid;
-use pgrx::{AnyNumeric, PgLogLevel};
 
 /// The total of a column before its first rollup replaces the application's own counts.
 ///
@@ -20,51 +18,39 @@ use pgrx::{AnyNumeric, PgLogLevel};
 /// happen in few rows, as when a fifth of the accounts store follower counts from other servers.
 pub struct FormerTotal<'a> {
     rollup: &'a Rollup,
-    child: Oid,
     owner: Oid,
     total: AnyNumeric,
 }
 
 impl<'a> FormerTotal<'a> {
-    /// Reads the total, which must happen before the triggers are written. Returns `None` unless
-    /// this is the column's first rollup, it is a count or sum that is validated immediately, and
-    /// the total is not 0.
-    pub fn read(rollup: &'a Rollup, child: Oid, owner: Oid) -> Option<FormerTotal<'a>> {
-        let existing = rollups_of(child).counters;
-        let is_first = !existing.iter().any(|old| old.has_column_of(rollup));
-        if !is_first || rollup.pending || !rollup.kind.starts_at_zero() {
+    /// Reads the total, which must happen before the recount. Returns `None` unless the rollup is a
+    /// count or sum that is validated immediately, and the total is not 0.
+    pub fn read(rollup: &'a Rollup, owner: Oid) -> Option<FormerTotal<'a>> {
+        if rollup.pending || !rollup.kind.starts_at_zero() {
             return None;
         }
 
         let total = total(rollup, owner).filter(|total| *total != AnyNumeric::from(0))?;
         Some(FormerTotal {
             rollup,
-            child,
             owner,
             total,
         })
     }
 
-    /// Warns and stores a doubt if the recount has left less than half of the total.
+    /// Raises an error, which rolls the recount back, if that has left less than half of the total.
     pub fn compare_with_recount(self) {
-        let Some(left) = total(self.rollup, self.owner) else {
-            return;
-        };
-        if left.clone() + left.clone() >= self.total {
-            return;
+        if let Some(left) = total(self.rollup, self.owner)
+            && left.clone() + left.clone() < self.total
+        {
+            error::raise(errors::lower_total(
+                &self.rollup.title(),
+                &self.total.to_string(),
+                &left.to_string(),
+                &self.rollup.parent,
+                &quote_ident(&self.rollup.column),
+            ));
         }
-
-        let title = self.rollup.title();
-        errors::lower_total(&title, &self.total.to_string(), &left.to_string())
-            .report(PgLogLevel::WARNING);
-
-        let mut spec = rollups_of(self.child);
-        for rollup in &mut spec.counters {
-            if rollup.has_column_of(self.rollup) {
-                rollup.doubts.push(Doubt::LowerTotal);
-            }
-        }
-        registry::update_argument(self.child, &spec);
     }
 }
 

@@ -5,8 +5,12 @@ CREATE TABLE person_friends (id serial PRIMARY KEY, from_person_id int, to_perso
 CREATE TABLE friendships (LIKE person_friends INCLUDING ALL, since date);
 \set said `psql -qXAt -c "SELECT community_core.create_canonical_pair('friendships', 'from_person_id', 'to_person_id')" 2>&1`
 SELECT test.equal(:'said', '', 'a model of the application has no warning');
-\set said `psql -qXAt -c "SELECT community_core.create_canonical_pair('person_friends', 'to_person_id', 'from_person_id')" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING.*symmetrical', :'said');
-SELECT substring(:'said' FROM 'SELECT.*') \gexec
-INSERT INTO person_friends (from_person_id, to_person_id) VALUES (9, 4), (4, 9);
-SELECT test.equal(array_agg(from_person_id ORDER BY id), '{9, 4}', 'from_person_id of both directions') FROM person_friends;
+INSERT INTO person_friends (from_person_id, to_person_id) VALUES (4, 9);
+\set call 'SELECT community_core.create_canonical_pair(''person_friends'', ''to_person_id'', ''from_person_id'')'
+SELECT test.fails(:'call', '42P16', 'symmetrical');
+\set said `psql -qXAt -c :'call' 2>&1`
+SELECT substring(:'said' FROM 'ALTER TABLE.*') \gexec
+SET client_min_messages = error;
+:call;
+INSERT INTO person_friends (from_person_id, to_person_id) VALUES (4, 9) ON CONFLICT DO NOTHING;
+SELECT test.equal(array_agg(from_person_id), '{9}', 'from_person_id after the hint') FROM person_friends;

@@ -15,25 +15,38 @@ CREATE TABLE all_follows PARTITION OF follows DEFAULT;
 CREATE INDEX ON follows (idol, weight);
 INSERT INTO accounts VALUES (1), (2);
 INSERT INTO follows VALUES (1, 5), (2, -5);
-CREATE FUNCTION is_doubted(first numeric, second numeric, aggregate text, validate boolean DEFAULT true) RETURNS boolean LANGUAGE plpgsql AS $$
-DECLARE
-    is_doubted boolean;
+CREATE FUNCTION is_refused(first numeric, second numeric, aggregate text, validate boolean DEFAULT true) RETURNS boolean LANGUAGE plpgsql AS $$
 BEGIN
     UPDATE accounts SET "Fans" = CASE id WHEN 1 THEN first ELSE second END;
     PERFORM create_rollup('accounts', 'Fans', aggregate, 'follows', validate => validate);
-    is_doubted := EXISTS (TABLE doubts);
     PERFORM drop_rollup('accounts', 'Fans');
-    RETURN is_doubted;
+    RETURN false;
+EXCEPTION WHEN object_not_in_prerequisite_state THEN
+    RETURN true;
 END $$;
-SELECT test.equal(is_doubted(first, second, aggregate), expected, concat_ws(' ', first, second, aggregate))
+SELECT test.equal(is_refused(first, second, aggregate), expected, concat_ws(' ', first, second, aggregate))
 FROM (VALUES (1, 4, 'count(*)', true), (1, 3, 'count(*)', false), (0, 0, 'count(*)', false), (90, -90, 'sum(weight)', true),
              (9, -9, 'sum(weight)', false), (90, 90, 'max(weight)', false), ('NaN'::numeric, 90, 'sum(weight)', false)) AS calls (first, second, aggregate, expected);
-SELECT test.equal(is_doubted(90, 90, 'count(*)', validate => false), false);
+SELECT test.equal(is_refused(90, 90, 'count(*)', validate => false), false);
 
--- The warning has both totals. The doubt follows a rename, and the offered definition ends it.
+-- The error has both totals, and its hint ends it.
 UPDATE accounts SET "Fans" = 450;
-\set said `psql -qXAt -c "SELECT community_core.create_rollup('accounts', 'Fans', 'count(*)', 'follows', at_commit => true)" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING.*from 900 to 2', :'said');
+\set call 'SELECT community_core.create_rollup(''accounts'', ''Fans'', ''count(*)'', ''follows'', at_commit => true)'
+\set said `psql -qXAt -c :'call' 2>&1`
+SELECT test.holds(:'said' ~ 'ERROR.*from 900 to 2', :'said'), test.equal(sum("Fans"), 900, 'the stored total') FROM accounts;
+SELECT substring(:'said' FROM 'UPDATE.*') \gexec
+:call;
+
+-- The repair of lost triggers is not refused.
+SELECT format('DROP TRIGGER %I ON %s', tgname, tgrelid::regclass) FROM pg_trigger
+WHERE tgrelid IN ('accounts'::regclass, 'follows'::regclass) AND NOT tgisinternal \gexec
+UPDATE accounts SET "Fans" = 450;
+:call;
+SELECT test.equal(sum("Fans"), 2, 'the repaired total') FROM accounts;
+
+-- Release 0.13.0 stored a doubt instead. It follows a rename, and the offered definition ends it.
+SELECT replace(replace(pg_get_triggerdef(oid), 'CREATE', 'CREATE OR REPLACE'), '"kind"', '"doubts":["lower_total"],"kind"')
+FROM pg_trigger WHERE tgrelid = 'follows'::regclass AND tgname ~ '^maintain_counter' \gexec
 ALTER TABLE accounts RENAME "Fans" TO fans;
 SELECT test.equal(string_agg(level || ' ' || object, ', '), 'warn public.accounts.fans') FROM doubts;
 SELECT test.holds(EXISTS (SELECT FROM doctor() AS line WHERE line::text ~ 'may have the wrong definition'));
