@@ -147,7 +147,8 @@ other row. The write is audited with the context `restore of entry <entry>`, unl
 A column keeps its current value if it is excluded, was added since, or has only a hash in the log. A timestamp such as
 `updated_at` gets the current time, and `lock_version` increases by one. Rollups and generated columns are recomputed.
 A column requires an override if its former value cannot be restored exactly: a migration has converted, replaced or backfilled
-it, a deleted row had a hash or an excluded secret there, or it references a key that another row has taken since.
+it, a deleted row had a hash or an excluded secret there, a restored column is named after that secret, or it
+references a key that another row has taken since.
 
 It warns if the version was never committed, if excluded secrets remain unchanged in an existing row, and if it restores a
 deleted row although the audit triggers were disabled for a while.

@@ -122,6 +122,12 @@ pub const ALL: &[StateTable] = &[
         tenant_rows: TenantRows::ByLog,
     },
     StateTable {
+        name: "undo_call",
+        key: "log, transaction_id, began_at",
+        definition: Some(include_str!("undo_call.sql")),
+        tenant_rows: TenantRows::ByLog,
+    },
+    StateTable {
         name: "former_link",
         key: "id",
         definition: Some(include_str!("former_link.sql")),

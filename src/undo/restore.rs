@@ -28,7 +28,7 @@ use super::model::target::{UndoTarget, WritePurpose};
 use super::model::write::{self, UndoWrite};
 use super::reading::activity::LogActivity;
 use super::reading::entries::LoggedTransaction;
-use super::reading::{entries, log_tables, used_entries, waiting_entries};
+use super::reading::{entries, log_tables, undo_calls, used_entries, waiting_entries};
 use super::writing::{missing_values, trial};
 use crate::attachment::feature::DerivedData;
 use crate::engines::audit::entry::LogEntry;
@@ -44,7 +44,7 @@ use crate::pg::catalog;
 use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::changed_rows::RowSide;
-use crate::pg::transaction::table_lock;
+use crate::pg::transaction::{self, table_lock};
 use pgrx::pg_sys::Oid;
 
 pub struct RestoreRequest<'a> {
@@ -156,7 +156,9 @@ pub fn restore(request: &RestoreRequest) -> String {
             review_history(&plan, &key, &layout, request, &changes, &mut findings);
             require_overrides(target, &key, &overrides, &mut findings);
 
+            let began = transaction::clock();
             write_checked(&mut plan, &overrides, &mut findings);
+            undo_calls::record(layout.log.table, WritePurpose::Restore, began);
             let target = &plan.targets[0];
             require_overrides(target, &key, &overrides, &mut findings);
             findings.warnings.send();

@@ -20,6 +20,7 @@ INSERT INTO community_state.waiting_erasure SELECT members, '1', now(), now() FR
 INSERT INTO community_state.late_write SELECT members, now() FROM tenant;
 INSERT INTO community_state.postponed_erasure SELECT members, '1' FROM tenant;
 INSERT INTO community_state.leftover_entry SELECT members, '1', true FROM tenant;
+INSERT INTO community_state.undo_call SELECT members, '1', now(), now(), false FROM tenant;
 INSERT INTO community_state.former_link (ended_at, link) SELECT now(), jsonb_build_object('table', ARRAY['old.name', members::text]) FROM tenant;
 INSERT INTO community_state.daily_check SELECT 'check', members, now(), 'null' FROM tenant;
 INSERT INTO community_state.rule (kind, name, table_name, partner, trigger_name, argument) SELECT '', '', members, '', '', '{}' FROM tenant;

@@ -2,6 +2,7 @@
 -- slow
 -- Reverts random requests on boards and topics, with a random choice of the application's triggers in each round.
 -- The model: a revert that needs no confirmation restores the earlier data. Warnings are ignored.
+-- The log knows no earlier state of the unaudited wallet, so such a revert must not change it.
 \set key board_id
 \set definition 'int NOT NULL REFERENCES boards ON DELETE CASCADE'
 \ir ../revert_model.sql
@@ -10,6 +11,8 @@ ALTER TABLE boards ADD updated_at timestamptz, ADD closed_at timestamptz, ADD pa
 CREATE TABLE covers (board_id int PRIMARY KEY REFERENCES boards ON DELETE CASCADE);
 CREATE TABLE channels (id serial PRIMARY KEY, board_id int REFERENCES boards ON DELETE CASCADE);
 CALL audit();
+CREATE TABLE test.wallets AS SELECT 0 AS balance, 0 AS fees;
+CREATE TABLE test.outbox (event text);
 CREATE TABLE test.active (name text);
 CREATE FUNCTION is_active(text) RETURNS boolean LANGUAGE sql RETURN $1 IN (TABLE test.active);
 
@@ -32,6 +35,17 @@ BEGIN
 END $$;
 CREATE FUNCTION add_cover() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO covers VALUES (NEW.id); RETURN NULL; END $$;
 CREATE FUNCTION add_channel() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO channels (board_id) VALUES (NEW.id); RETURN NULL; END $$;
+CREATE FUNCTION write_unaudited() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    CASE TG_NAME
+        WHEN 'balance' THEN UPDATE test.wallets SET balance = balance + (TG_OP = 'INSERT')::int - (TG_OP = 'DELETE')::int;
+        WHEN 'fee' THEN UPDATE test.wallets SET fees = fees + 1;
+        WHEN 'announce' THEN INSERT INTO test.outbox VALUES (TG_OP);
+    END CASE;
+    RETURN NULL;
+END $$;
+SELECT format('CREATE TRIGGER %I AFTER INSERT OR UPDATE OR DELETE ON topics FOR EACH ROW WHEN (is_active(%1$L)) EXECUTE FUNCTION write_unaudited()', name)
+FROM unnest('{balance, fee, announce}'::text[]) name \gexec
 SELECT format('CREATE TRIGGER %I BEFORE INSERT OR UPDATE ON boards FOR EACH ROW WHEN (is_active(%1$L)) EXECUTE FUNCTION derive()', name)
 FROM unnest('{touch, close, pay, slug, count_down}'::text[]) name \gexec
 CREATE TRIGGER tally AFTER INSERT OR UPDATE OR DELETE ON topics FOR EACH ROW WHEN (is_active('tally')) EXECUTE FUNCTION tally('topic_count');
@@ -54,7 +68,8 @@ BEGIN
     DELETE FROM boards;
     DELETE FROM test.active;
     INSERT INTO test.active SELECT name
-    FROM unnest('{touch, close, pay, slug, count_down, tally, count_up, late, add_cover, add_channel}'::text[]) name WHERE pick(10) < 3;
+    FROM unnest('{touch, close, pay, slug, count_down, tally, count_up, late, add_cover, add_channel, balance, fee, announce}'::text[]) name
+    WHERE pick(10) < 3;
     INSERT INTO boards (a) SELECT generate_series(1, 3);
     INSERT INTO links (board_id) SELECT id FROM boards;
     COMMIT;
@@ -87,8 +102,10 @@ DECLARE
     written text[];
     hint text;
     statements text;
+    wallet test.wallets;
 BEGIN
     CALL play_request(before, after, live);
+    SELECT * INTO wallet FROM test.wallets;
     BEGIN
         EXECUTE format($q$SELECT array_agg(substr(table_name, 8) || ' ' || key) FROM (%s) r WHERE outcome = 'reverted'$q$, undo()) INTO written;
     EXCEPTION WHEN object_not_in_prerequisite_state OR unique_violation THEN
@@ -98,12 +115,13 @@ BEGIN
 
     IF hint IS NULL THEN
         PERFORM test.equal(wrong_cells(before, after, live, written), '{}', array_agg(name)::text) FROM test.active;
+        PERFORM test.equal(wallets::text, wallet::text, 'the unaudited wallet') FROM test.wallets;
         INSERT INTO outcomes VALUES ('silent');
     ELSIF live = after THEN
         statements := replace(substring(hint FROM 'BEGIN;(.*?)COMMIT;'), '<the call>', undo());
-        PERFORM test.holds(statements IS NOT NULL, hint);
+        PERFORM test.holds(statements IS NOT NULL OR hint ~ '\{"?inexact test.wallets"?\}', hint);
         -- The hint can lack the triggers of a transaction that the refused call did not reach.
-        IF (refusal(statements)).state IS NULL THEN
+        IF statements IS NOT NULL AND (refusal(statements)).state IS NULL THEN
             PERFORM test.equal(cells, before, hint) FROM all_cells;
             INSERT INTO outcomes VALUES ('hinted');
         END IF;

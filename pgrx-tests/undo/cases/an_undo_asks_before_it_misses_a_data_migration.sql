@@ -21,7 +21,10 @@ SELECT test.fails(replace(:'both', '{}', '{partial}'), '55000', 'inexact public.
 
 -- The log has nothing to write for the flag alone.
 SELECT test.equal(lines(replace(:'flag', $$'f'$$, $$'t'$$)), 'albums 3 {is_private} inexact'), test.fails(:'flag', '55000', 'inexact');
-SELECT test.equal(lines(:'title'), 'albums 4 {title} reverted');
+
+-- The log cannot show from which columns visibility was filled, so any undone UPDATE may outdate it.
+SELECT test.holds(detail ~ '^inexact public.albums: column "visibility"[^\n]*$', detail) FROM refusal(:'title');
+SELECT test.equal(lines(replace(:'title', '{}', '{inexact public.albums}')), 'albums 4 {title} reverted');
 
 CREATE TEMP TABLE restores AS SELECT format('SELECT restore_row(%L, %L, %L, %%L, true)', 'albums', record_id, min(id)) AS call
 FROM public_audit.audit_log WHERE record_id IN ('1', '3') GROUP BY record_id;
@@ -38,6 +41,20 @@ CALL mistake('0', 'DELETE FROM albums WHERE id = 4');
 ALTER TABLE albums ADD colour text DEFAULT 'grey';
 CALL later('31', $$UPDATE albums SET colour = 'red'$$);
 SELECT test.equal(lines(revert('albums')), 'albums 4 reverted');
+
+-- The source of a backfill still exists.
+CREATE TABLE notes (id int PRIMARY KEY, is_private boolean);
+INSERT INTO notes VALUES (1, true), (2, true);
+SELECT audit_tables();
+CALL mistake('0', 'UPDATE notes SET is_private = false WHERE id = 1');
+ALTER TABLE notes ADD visibility text DEFAULT 'public';
+SELECT test.equal(array_agg(confirm_with), '{NULL}') FROM revert_changes('notes', context => currval('requests')::text, dry_run => true);
+UPDATE notes SET visibility = 'private' WHERE is_private;
+SELECT test.equal(offer, '{inexact public.notes}') FROM refusal(revert('notes'));
+SELECT format('SELECT restore_row(%L, %L, %L, %%L, true)', 'notes', '1', entry) AS restore FROM audit_history('notes', '1') \gset
+SELECT test.fails(format(:'restore', '{}'), '55000', 'column "visibility" should have');
+SELECT format(:'restore', '{"visibility": "private"}') \gexec
+SELECT test.equal(notes::text, '(1,t,private)') FROM notes WHERE id = 1;
 
 -- A foreign key is created again, and then gets another parent table.
 CREATE TABLE users (id int PRIMARY KEY);

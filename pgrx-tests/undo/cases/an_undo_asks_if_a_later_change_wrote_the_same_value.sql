@@ -41,3 +41,12 @@ CALL mistake('0', $$UPDATE repairs SET note = 'wrong' WHERE id = 9$$);
 SELECT lines(revert('repairs'));
 SELECT revert_changes('repairs', context => 'undo of context ' || currval('requests'));
 SELECT test.equal(lines(revert('repairs')), 'repairs 9 {note} reverted');
+
+-- An undo is also recognized under the application's own context, but an edit in its transaction still counts.
+CALL mistake('0', $$UPDATE repairs SET note = 'wrong' WHERE id IN (6, 7)$$);
+UPDATE repairs SET note = 'other' WHERE id = 6;
+SELECT entry AS second FROM audit_feed('repairs', page_size => 1) \gset
+UPDATE repairs SET note = 'other' WHERE id = 7;
+CALL later('1', format($$SELECT undo_transaction('repairs', %L); UPDATE repairs SET note = 'wrong' WHERE id = 7$$, :'second'));
+SELECT test.equal(array_agg(context), '{later, later}') FROM audit_feed('repairs', page_size => 2);
+SELECT test.equal((TABLE asked), '{7}');

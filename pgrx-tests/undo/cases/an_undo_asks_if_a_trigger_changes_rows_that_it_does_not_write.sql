@@ -22,3 +22,6 @@ SELECT test.fails(undo(), '55000', 'inexact public.wallets');
 
 CALL mistake('0', $$UPDATE posts SET state = 'public'$$);
 SELECT test.fails(undo(), '55000', 'inexact public.tags');
+
+CREATE OR REPLACE FUNCTION untag() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN UPDATE tags SET tag = 'draft'; RETURN NULL; END $$;
+SELECT test.fails(undo(), '55000', 'inexact public.tags');

@@ -31,7 +31,8 @@ ALTER TABLE wallets RENAME wide TO cents;
 :all_are_refused;
 ALTER TABLE wallets RENAME cents TO wide;
 ALTER TABLE wallets RENAME narrow TO cents;
-:payment;
+SELECT test.fails(:'payment', '55000', 'inexact public.wallets');
+SELECT revert_changes('wallets', :'paid', confirm => '{inexact public.wallets}');
 SELECT test.equal(cents, 2000, 'cents after the payment is undone') FROM wallets WHERE id = 502;
 ROLLBACK;
 

@@ -19,7 +19,9 @@ SELECT test.fails(undo('{all consents}'), '22023');
 SET ROLE authenticated;
 SELECT test.equal(ARRAY[state, detail], '{55000, ""}', 'another role gets no offer') FROM refusal(undo('{6 consents}'));
 SELECT test.fails(undo(), '55000', 'Ask the owner of public.members');
+SELECT substring(hint FROM 'run: (.*)') AS hinted FROM refusal(undo()) \gset
 RESET ROLE;
+SELECT test.equal(offer, '{6 consents}', 'the owner runs the hint') FROM refusal(:'hinted');
 SELECT undo(offer) AS undo FROM refusal(undo()) \gset
 \set said `psql -XAtqc :'undo' 2>&1`
 SELECT test.holds(bool_and(active) AND :'said' !~ 'WARNING', :'said') FROM members;

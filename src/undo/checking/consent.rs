@@ -10,6 +10,7 @@ use crate::pg::context::with_settings;
 use crate::undo::model::consent_source::ConsentSource;
 use crate::undo::model::packed_row::PackedRow;
 use crate::undo::model::plan::UndoPlan;
+use crate::undo::model::request::UndoRequest;
 use crate::undo::model::target::{UndoRowId, UndoTarget};
 use crate::undo::model::write::{UndoWrite, by_table};
 use pgrx::pg_sys::{Oid, panic::ErrorReport};
@@ -103,7 +104,7 @@ impl ConsentCheck {
         plan: &UndoPlan,
         after: &BTreeMap<Consent, usize>,
         allowed: &BTreeSet<Consent>,
-        report: fn(&str, &str) -> ErrorReport,
+        report: impl Fn(&str, &str) -> ErrorReport,
     ) {
         let is_refused = |one| !self.before.contains_key(one) && !allowed.contains(one);
         let refused = after.iter().filter(|(one, _)| is_refused(*one));
@@ -114,7 +115,12 @@ impl ConsentCheck {
 
     /// Returns what the writes did to consents. Raises 55000 for a restored consent if the caller
     /// does not own its table, or if no written row explains it, as when a trigger gave it.
-    pub fn changes(&self, plan: &UndoPlan, time: Option<i64>) -> Vec<ConsentChange> {
+    pub fn changes(
+        &self,
+        plan: &UndoPlan,
+        time: Option<i64>,
+        request: &UndoRequest,
+    ) -> Vec<ConsentChange> {
         let after = self.consents(plan);
         let new_matches = &unwritten_matches(plan) - &self.matches_before;
         let mut changes = Vec::new();
@@ -170,7 +176,9 @@ impl ConsentCheck {
             }
         }
         self.refuse_others(plan, &after, &explained, errors::consent);
-        self.refuse_others(plan, &after, &confirmable, errors::consent_needs_owner);
+        self.refuse_others(plan, &after, &confirmable, |table, action| {
+            errors::consent_needs_owner(table, action, &request.as_arguments())
+        });
         changes
     }
 

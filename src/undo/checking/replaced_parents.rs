@@ -10,8 +10,7 @@ use crate::attachment::store;
 use crate::engines::audit::spec::Recording;
 use crate::engines::audit::{self, Log, Operation};
 use crate::pg::catalog::constraints;
-use crate::pg::transaction::subtransaction::{attempt_unless_locked, run_and_roll_back};
-use crate::undo::model::context::RESTORE_CONTEXT;
+use crate::pg::transaction::subtransaction::run_and_roll_back;
 use crate::undo::model::foreign_key::new_parent;
 use crate::undo::model::packed_row::PackedRow;
 use crate::undo::model::plan::UndoPlan;
@@ -63,15 +62,14 @@ impl WrittenReferences {
         for ((table, columns), references) in self.0.iter().filter(|(_, own)| !own.is_empty()) {
             let search =
                 |log: &LogActivity| ParentSearch::new(*table, columns, log).replaced(references);
-            // As in `other_entries.rs`, another log stays unlocked, and its damage does not fail the undo.
+            // The rollback of a subtransaction releases the locks on another log.
             let in_other_log = |other| {
                 let recording = store::read::<Recording>(*table).unwrap_or_default();
                 search(&log.in_log(&entries::layout(Log::open(other), &recording)))
             };
             let values = match audit::current_log(*table).filter(|one| *one != log.layout.log.table)
             {
-                Some(other) => attempt_unless_locked(|| run_and_roll_back(|| in_other_log(other)))
-                    .unwrap_or_default(),
+                Some(other) => run_and_roll_back(|| in_other_log(other)),
                 None => search(log),
             };
             replaced.extend(values.into_iter().map(|value| (*table, value)));
@@ -271,8 +269,7 @@ impl KeyHistory {
                     .zip(entry.new.as_ref())
                     .is_some_and(|(old, new)| search.is_unchanged(old, new))
             });
-            let context = entry.origin.context.as_deref().unwrap_or_default();
-            let is_restored = search.log.is_of_undo(&entry) || context.starts_with(RESTORE_CONTEXT);
+            let is_restored = search.log.purpose_of(&entry).is_some();
             let (row, _) = unchanged.or(deleted.last().filter(|_| is_restored))?;
             Some(row.clone())
         };

@@ -106,7 +106,7 @@ impl ChildSearch<'_> {
             }
 
             for (child, on_delete) in children {
-                if self.is_audited(child) || self.is_maintained(child) || has_sessions(child) {
+                if self.is_audited(child) || is_exempt(self.catalog, child) {
                     continue;
                 }
                 if store::has::<Recording>(child) || !audit::is_skipped(child) {
@@ -159,15 +159,15 @@ impl ChildSearch<'_> {
         };
         is_complete(&self.audited) || attempt_unless_locked(in_other_log) == Ok(true)
     }
+}
 
-    /// Checks whether the extension itself fills the table.
-    fn is_maintained(&self, child: Oid) -> bool {
-        store::has::<AuditLog>(child)
-            || self.catalog.derived.iter().any(|one| match *one {
-                DerivedData::SideTable(table) | DerivedData::Rows { table, .. } => table == child,
-                DerivedData::Column(..) => false,
-            })
-    }
+/// Checks for a table that the extension itself fills, or that has sessions or tokens.
+pub fn is_exempt(catalog: &Catalog, table: Oid) -> bool {
+    let is_filled = |one: &DerivedData| match *one {
+        DerivedData::SideTable(own) | DerivedData::Rows { table: own, .. } => own == table,
+        DerivedData::Column(..) => false,
+    };
+    store::has::<AuditLog>(table) || catalog.derived.iter().any(is_filled) || has_sessions(table)
 }
 
 /// Checks for a table of sessions or tokens, whose loss only signs the user out. The loss of

@@ -2,7 +2,8 @@
 //!
 //! A private album is deleted. A migration then adds `visibility DEFAULT 'public'`, and fills it from
 //! `is_private`, so the album would return as public. Such a *backfill* is recognized as an UPDATE
-//! without an actor.
+//! without an actor. The log cannot show which columns it has read, so it also concerns each undone
+//! UPDATE: `is_private` would return, and `visibility` would stay public.
 //!
 //! Another migration makes `tasks.owner_id` reference `members` instead of `users`, so a restored
 //! task would belong to whichever member has the user's id. The log does not record foreign keys,
@@ -20,7 +21,7 @@ use crate::text::table_name::spells_table;
 use crate::undo::model::findings::Findings;
 use crate::undo::model::foreign_key::{TargetForeignKey, new_parent};
 use crate::undo::model::plan::UndoPlan;
-use crate::undo::model::target::UndoTarget;
+use crate::undo::model::target::{UndoTarget, WritePurpose};
 use crate::undo::model::write::UndoWrite;
 use crate::undo::reading::entries::{self, LoggedTransaction};
 use pgrx::pg_sys::{Oid, TransactionId};
@@ -56,16 +57,21 @@ impl Migrations {
     /// Call this before the writes run.
     pub fn review(&mut self, plan: &UndoPlan, own: &TableWrites, findings: &mut Findings) {
         let TableWrites { target, writes, .. } = *own;
-        let inserts = writes
-            .iter()
-            .filter(|one| one.operation == Operation::Insert);
-        if inserts.clone().next().is_some() {
-            for name in self.backfilled_columns(own) {
+        let is_outdated = |write: &&UndoWrite| {
+            write.operation != Operation::Delete && !write.only_touches(target)
+        };
+        let outdated = writes.iter().filter(is_outdated);
+        if outdated.clone().next().is_some() {
+            let mut names = self.backfilled_columns(own);
+            if target.purpose == WritePurpose::Restore && writes[0].operation == Operation::Update {
+                names.retain(|name| was_filled_alone(own, name));
+            }
+            for name in names {
                 let report = errors::migrated(&target.name, &name, "added");
                 findings
                     .inexact(target.table.oid, report)
                     .in_column(&name)
-                    .add_writes(target, inserts.clone());
+                    .add_writes(target, outdated.clone());
             }
         }
 
@@ -92,8 +98,10 @@ impl Migrations {
         } = *own;
         let mut names = target.audited();
         names.retain(|name| {
-            let search = || entries::has_backfill(log, table, name, target.first_change);
+            let search = || entries::has_backfill(log, table, name, &[], target.first_change);
+            // A column that has replaced another was filled from that one, and is checked as converted.
             target.is_restored_exactly(name)
+                && !target.is_converted(name)
                 && !table.timeline().columns.existed(name, target.first_change)
                 && *self
                     .backfills
@@ -143,12 +151,27 @@ impl Migrations {
         }
         let search = || {
             let is_rewritten =
-                |name: &String| entries::has_backfill(log, table, name, target.first_change);
+                |name: &String| entries::has_backfill(log, table, name, &[], target.first_change);
             let is_plausible = is_named_after_parent(key) || has_reference(target, key);
             !is_plausible || key.child_columns.iter().any(is_rewritten)
         };
         is_parent_newer || *self.has_other_parent.entry(oid).or_insert_with(search)
     }
+}
+
+/// Checks whether an UPDATE that filled the added column `name` changed none of the older columns.
+/// Any other is an edit by a program that sets no actor, and `restore_row` keeps such a value.
+fn was_filled_alone(own: &TableWrites, name: &str) -> bool {
+    let TableWrites {
+        log, table, target, ..
+    } = *own;
+    let mut older = target.audited();
+    older.retain(|one| {
+        target.is_restored_exactly(one)
+            && target.columns[one].bookkeeping.is_none()
+            && table.timeline().columns.existed(one, target.first_change)
+    });
+    entries::has_backfill(log, table, name, &older, target.first_change)
 }
 
 fn is_named_after_parent(key: &TargetForeignKey) -> bool {

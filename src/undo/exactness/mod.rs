@@ -4,8 +4,8 @@
 //! - Before the writes, [`values`] finds lost secrets and large objects, and [`migrations`] finds
 //!   backfills and foreign keys with another parent table. Planning has already found the dropped
 //!   columns, and the values that the log has only as hashes.
-//! - After the writes, [`read_back`], [`triggers`] and [`side_effects`] find what the application's
-//!   triggers have changed.
+//! - After the writes, [`read_back`], [`triggers`], [`side_effects`] and [`unaudited_writes`] find
+//!   what the application's triggers have changed.
 //! - At the end of the call, [`children`] finds the unaudited tables below the restored rows,
 //!   [`other_entries`] finds the changes that the log lacks, and [`repeated_changes`] finds the later
 //!   changes that comparing values cannot reveal.
@@ -17,4 +17,5 @@ pub mod read_back;
 pub mod repeated_changes;
 pub mod side_effects;
 pub mod triggers;
+pub mod unaudited_writes;
 pub mod values;

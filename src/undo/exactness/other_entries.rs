@@ -52,13 +52,15 @@ pub fn review(
             && !seen.contains(&log)
         {
             seen.push(log);
-            // Read the other log in a subtransaction. Its rollback releases the locks, and an error
-            // from a damaged log is ignored, so that it does not fail this undo.
+            // Read the other log in a subtransaction. Its rollback releases the locks, and a damaged
+            // log then needs a confirmation instead of failing every undo in the database.
             let search = || has_entries(log, recording, context, activity);
-            if attempt_unless_locked(|| run_and_roll_back(search)) == Ok(true) {
-                let report = errors::other_log(&table_name(log));
-                findings.inexact(log, report).is_of_whole_call = true;
-            }
+            let report = match attempt_unless_locked(|| run_and_roll_back(search)) {
+                Ok(false) => continue,
+                Ok(true) => errors::other_log(&table_name(log)),
+                Err(_) => errors::unreadable_log(&table_name(log)),
+            };
+            findings.inexact(log, report).is_of_whole_call = true;
         }
     }
 }
@@ -72,10 +74,9 @@ fn has_entries(
     activity: &LogActivity,
 ) -> bool {
     let mut layout = entries::layout(Log::open(log), recording);
-    let mut undone = activity.undone.iter();
-    if undone
-        .any(|one| !already_undone::is_undone(log, one) && entries::has_transaction(&layout, one))
-    {
+    let mut undone: Vec<_> = activity.undone.iter().collect();
+    undone.retain(|one| !already_undone::is_undone(log, one));
+    if entries::has_transaction(&layout, &undone) {
         return true;
     }
 

@@ -4,6 +4,7 @@
 //! `updated_at`, only stores when or how often a row was saved. Rows are read as the table's owner.
 
 use super::triggers::FiredTriggers;
+use super::unaudited_writes::ChangedRowCounts;
 use crate::engines::audit::Operation;
 use crate::engines::person::starts::marks;
 use crate::error::{self, undo as errors};
@@ -43,7 +44,12 @@ pub fn write_and_verify(
     // A violation that was not predicted can come from a trigger, such as one that gives a restored
     // user default settings before her own are restored.
     let result = match triggers.hint() {
-        Some(hint) => with_advice(&hint, || writer::write(plan)),
+        Some(hint) => {
+            let changed_rows = ChangedRowCounts::read();
+            let result = with_advice(&hint, || writer::write(plan));
+            changed_rows.review(plan, findings);
+            result
+        }
         None => writer::write(plan),
     };
     if !result.over_limit.is_empty() {

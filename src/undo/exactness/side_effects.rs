@@ -91,7 +91,8 @@ struct TableEffects {
     tallies: Tallies,
     /// The new rows of a table without a primary key, including those that the undo restored.
     keyless_inserts: Vec<PackedRow>,
-    has_keyless_delete: bool,
+    /// Its deleted rows and, one by one, its updates.
+    keyless_changes: Vec<NetChange>,
 }
 
 impl TableEffects {
@@ -101,7 +102,7 @@ impl TableEffects {
         TableEffects {
             tallies: Tallies::new(&target.key, target.has_deferrable_key()),
             keyless_inserts: Vec::new(),
-            has_keyless_delete: false,
+            keyless_changes: Vec::new(),
             target,
         }
     }
@@ -109,9 +110,19 @@ impl TableEffects {
     fn add(&mut self, entry: UndoEntry, known: &HashSet<(Oid, String)>) {
         let target = &self.target;
         if target.key.is_empty() {
-            self.has_keyless_delete |= entry.operation == Operation::Delete;
-            self.keyless_inserts
-                .extend(entry.new.filter(|_| entry.operation == Operation::Insert));
+            let known =
+                |image: PackedRow| image.filter(|name, _| target.columns.contains_key(name));
+            let [before, after] = [entry.old, entry.new].map(|image| image.map(known));
+            if entry.operation == Operation::Insert {
+                self.keyless_inserts.extend(after);
+            } else {
+                self.keyless_changes.push(NetChange {
+                    is_rollup_write: is_rollup_write(target, before.as_ref(), after.as_ref()),
+                    intermediate_values: PackedRow::default(),
+                    before,
+                    after,
+                });
+            }
             return;
         }
 
@@ -144,8 +155,9 @@ impl TableEffects {
 
         let mut cascading = target.audited();
         cascading.retain(|name| plan.may_cascade_into(&target.relatives, name));
-        let mut changed = Vec::from_iter(self.has_keyless_delete.then_some(None));
-        for change in self.tallies.finish() {
+        let mut changed = Vec::new();
+        let keyless = self.keyless_changes.into_iter().map(Ok);
+        for change in self.tallies.finish().chain(keyless) {
             match change {
                 Ok(NetChange {
                     before: None,

@@ -10,7 +10,7 @@ use crate::engines::audit::version::RowVersion;
 use crate::error::undo as errors;
 use crate::pg::catalog::types::PgType;
 use crate::pg::query;
-use crate::text::secret::is_ambiguous_name;
+use crate::text::secret::{is_ambiguous_name, words};
 use crate::undo::model::findings::{Findings, Warnings};
 use crate::undo::model::packed_row::PackedRow;
 use crate::undo::model::target::UndoTarget;
@@ -20,6 +20,11 @@ use std::collections::HashSet;
 
 const MISSING_OBJECTS: &str = "
 SELECT id FROM unnest($1) id WHERE NOT EXISTS (SELECT FROM pg_largeobject_metadata WHERE oid = id::oid)";
+
+/// The words of a secret's name that unrelated columns have too, such as `sort_key` or `email`.
+const COMMON_WORDS: [&str; 9] = [
+    "access", "api", "code", "email", "hash", "id", "key", "login", "user",
+];
 
 /// Reviews the `writes` of one table.
 pub fn review(
@@ -54,6 +59,7 @@ pub fn review(
             }
             if has_update && is_secret(target, name) {
                 kept_secrets.push(name.as_str());
+                find_changed_secret(target, name, writes, findings);
             }
             continue;
         }
@@ -105,6 +111,50 @@ pub fn review_reinserted(target: &UndoTarget, findings: &mut Findings) {
                 .inexact(target.table.oid, errors::lost_secret(&target.name, name))
                 .in_column(name)
                 .add_keys(keys);
+        }
+    }
+}
+
+/// Reports the UPDATEs that probably changed the excluded column `secret` too. The log has no trace
+/// of that, but another column can tell: `twofactor_enabled` for `twofactor_secret`, and
+/// `is_protected` or `access = 'password'` for `password`.
+fn find_changed_secret(
+    target: &UndoTarget,
+    secret: &str,
+    writes: &[UndoWrite],
+    findings: &mut Findings,
+) {
+    let table_words = words(&target.name);
+    let mut own_words = words(secret);
+    // Some schemas begin each column with the table's name, as in `user_password` and `user_email`.
+    own_words.retain(|word| {
+        !COMMON_WORDS.contains(&word.as_str())
+            && !table_words.iter().any(|one| one.starts_with(word))
+    });
+    let is_related = |word: &String| own_words.contains(word) || word == "protected";
+    let mut related = target.audited();
+    related.retain(|name| words(name).iter().any(is_related));
+
+    for write in writes
+        .iter()
+        .filter(|one| one.operation == Operation::Update)
+    {
+        pgrx::check_for_interrupts!();
+        let tells = |name: &&String| {
+            let value = write.wanted.get(name).unwrap_or_default().trim_matches('"');
+            related.contains(name)
+                || own_words
+                    .iter()
+                    .any(|word| word.eq_ignore_ascii_case(value))
+        };
+        if let Some(name) = write.columns.iter().find(tells) {
+            findings
+                .inexact(
+                    target.table.oid,
+                    errors::changed_secret(&target.name, secret, name),
+                )
+                .in_column(secret)
+                .add_writes(target, [write]);
         }
     }
 }

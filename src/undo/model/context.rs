@@ -12,10 +12,14 @@ pub const RESTORE_CONTEXT: &str = "restore of";
 /// zone and date style. Its changes are audited with `context`, unless the session has set
 /// `community_core.audit_context`.
 pub fn run_in<T>(context: &str, work: impl FnOnce() -> T) -> T {
-    let has_context = "SELECT current_setting('community_core.audit_context') <> ''";
     let mut settings = TEXT_SETTINGS.to_vec();
-    if !query::is_true(has_context, &[]) {
+    if of_session().is_none() {
         settings.push((c"community_core.audit_context", context));
     }
     with_settings(&settings, work)
+}
+
+pub fn of_session() -> Option<String> {
+    let sql = "SELECT context FROM current_setting('community_core.audit_context') context WHERE context <> ''";
+    query::value(sql, &[])
 }

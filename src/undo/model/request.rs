@@ -2,7 +2,10 @@
 //!
 //! An *entry* is a row of the audit log. Its *context* groups the transactions of a request.
 
+use crate::attachment::literal::text_array;
+use crate::engines::audit::table_name;
 use crate::error::{self, undo as errors};
+use crate::pg::catalog::quote_literal;
 use pgrx::pg_sys::Oid;
 
 /// The item of `confirm` that is needed if anything stays as it is.
@@ -53,6 +56,20 @@ impl UndoRequest<'_> {
                 error::raise(errors::unknown_confirmation(item));
             }
         }
+    }
+
+    /// Returns the arguments with which `revert_changes` repeats this call, for a hint.
+    pub fn as_arguments(&self) -> String {
+        let (name, value) = match self.selection {
+            UndoSelection::Entry(entry) | UndoSelection::Entries(entry) => ("entry", entry),
+            UndoSelection::Context(context) => ("context", context),
+        };
+        let target = quote_literal(&table_name(self.target));
+        let mut arguments = format!("{target}, {name} => {}", quote_literal(value));
+        if !self.confirm.is_empty() {
+            arguments += &format!(", confirm => {}", text_array(self.confirm));
+        }
+        arguments
     }
 
     /// Returns the rest of each item of `confirm` that begins with `prefix`.

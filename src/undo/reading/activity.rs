@@ -3,12 +3,14 @@
 //! Times are in microseconds.
 
 use super::entries::{self, LoggedTransaction, UndoEntry};
+use super::undo_calls::UndoCalls;
 use super::{already_undone, log_tables};
 use crate::engines::audit::layout::EntryLayout;
 use crate::pg::query::Snapshot;
 use crate::pg::transaction;
-use crate::undo::model::context::UNDO_CONTEXT;
+use crate::undo::model::target::WritePurpose;
 use pgrx::pg_sys::Oid;
+use std::cell::OnceCell;
 use std::collections::HashSet;
 
 #[derive(Clone, Copy, PartialEq)]
@@ -24,6 +26,7 @@ pub struct LogActivity<'a> {
     /// The time of the earliest undone transaction.
     pub since: Option<i64>,
     call_start: i64,
+    calls: OnceCell<UndoCalls>,
 }
 
 impl<'a> LogActivity<'a> {
@@ -34,6 +37,7 @@ impl<'a> LogActivity<'a> {
             undone: HashSet::new(),
             since: Some(call_start),
             call_start,
+            calls: OnceCell::new(),
         }
     }
 
@@ -44,6 +48,7 @@ impl<'a> LogActivity<'a> {
             undone: self.undone.clone(),
             since: self.since,
             call_start: self.call_start,
+            calls: OnceCell::new(),
         }
     }
 
@@ -65,18 +70,14 @@ impl<'a> LogActivity<'a> {
         }
     }
 
-    /// Checks whether an undo wrote the entry. One that ran with the session's own context is
-    /// recognized only within its transaction.
+    /// Returns whether an undo or `restore_row` wrote the entry, or `None` if neither did.
+    pub fn purpose_of(&self, entry: &UndoEntry) -> Option<WritePurpose> {
+        let read = || UndoCalls::read(self.layout.log.table);
+        self.calls.get_or_init(read).purpose_of(entry)
+    }
+
     pub fn is_of_undo(&self, entry: &UndoEntry) -> bool {
-        let context = entry.origin.context.as_deref();
-        let is_running =
-            || LoggedTransaction::of(&entry.origin).is_some_and(|one| one.is_running());
-        context.is_some_and(|context| context.starts_with(UNDO_CONTEXT))
-            || is_running()
-                && entry
-                    .moment
-                    .and_then(already_undone::time_undone_at)
-                    .is_some()
+        self.purpose_of(entry) == Some(WritePurpose::Revert)
     }
 
     /// Calls `take` for each entry of `table` from `since` on that inserted or deleted a row,

@@ -177,11 +177,15 @@ WHERE <is_later> AND ($3 IS NULL OR <operation>::text = $3) AND ";
 const HAS_TRANSACTION: &str = "
 SELECT true FROM ONLY <log> l WHERE <time> = $1 AND coalesce(<transaction>::text = $2, true) LIMIT 1";
 
-/// Finds an UPDATE from $1 on that has no actor, and changed a column with one of the names $2.
+const HAS_TRANSACTION_ID: &str =
+    "SELECT true FROM ONLY <log> l WHERE <transaction>::text = ANY ($1) LIMIT 1";
+
+/// Finds an UPDATE from $1 on that has no actor, and changed one of the columns $2 but none of $4.
 const UPDATE_WITHOUT_ACTOR: &str = "
 SELECT true FROM ONLY <log> l <join_rows>
 WHERE <operation>::text = 'UPDATE' AND <actor> IS NULL AND (greatest(<happened_at>, <time>) >= $1) IS NOT FALSE
   AND EXISTS (SELECT FROM unnest($2) name WHERE r.before -> name <> r.after -> name)
+  AND NOT EXISTS (SELECT FROM unnest($4) name WHERE r.before -> name <> r.after -> name)
   AND coalesce(<schema>::text = ANY ($3), true) AND ";
 
 /// Describes the log without its columns for the actor, the context and a row's previous key, so
@@ -490,18 +494,26 @@ pub fn each_since(
 }
 
 /// Checks whether an UPDATE without an actor, as migrations run them, has changed `column` in any
-/// row of the table from `since` on.
-pub fn has_backfill(log: &OpenLog, table: &ListedTable, column: &str, since: i64) -> bool {
+/// row of the table from `since` on, and none of the `unchanged` columns.
+pub fn has_backfill(
+    log: &OpenLog,
+    table: &ListedTable,
+    column: &str,
+    unchanged: &[String],
+    since: i64,
+) -> bool {
     let mappings = table.recording.iter().map(|one| one.mapping.clone());
     let layout = EntryLayout::new(log.clone(), mappings.collect());
     let sql = layout.sql(UPDATE_WITHOUT_ACTOR) + &layout.is_named(&table.aliases) + " LIMIT 1";
 
-    let names = table.timeline().columns.all_names(column, i64::MAX);
+    let names = |column: &str| table.timeline().columns.all_names(column, i64::MAX);
+    let unchanged = unchanged.iter().flat_map(|one| names(one));
     let schemas = table.aliases.iter().map(|one| one.identity.schema.clone());
     let arguments = [
         timestamp(Some(since).filter(|since| *since > i64::MIN)).into(),
-        names.into_iter().collect::<Vec<_>>().into(),
+        names(column).into_iter().collect::<Vec<_>>().into(),
         schemas.collect::<Vec<_>>().into(),
+        unchanged.collect::<Vec<_>>().into(),
     ];
     let find = || query::is_true(&sql, &arguments);
     log.owner_switch().run(find)
@@ -520,10 +532,22 @@ pub fn transactions_of_context(layout: &EntryLayout, context: &str) -> HashSet<L
     found
 }
 
-pub fn has_transaction(layout: &EntryLayout, name: &LoggedTransaction) -> bool {
-    let arguments = [timestamp(name.start).into(), name.id.as_str().into()];
-    let find = || query::values::<bool>(&layout.sql(HAS_TRANSACTION), &arguments);
-    layout.is_dated_by_start && layout.log.owner_switch().run(find) == [true]
+/// Checks whether the log has an entry of one of the transactions. It reads the whole log unless
+/// their start times are known, and the log stores such times too.
+pub fn has_transaction(layout: &EntryLayout, names: &[&LoggedTransaction]) -> bool {
+    layout.log.owner_switch().run(|| {
+        if layout.is_dated_by_start && names.iter().all(|name| name.start.is_some()) {
+            let sql = layout.sql(HAS_TRANSACTION);
+            return names.iter().any(|name| {
+                query::is_true(
+                    &sql,
+                    &[timestamp(name.start).into(), name.id.as_str().into()],
+                )
+            });
+        }
+        let ids: Vec<_> = names.iter().map(|name| name.id.clone()).collect();
+        query::is_true(&layout.sql(HAS_TRANSACTION_ID), &[ids.into()])
+    })
 }
 
 pub fn read(layout: &EntryLayout, query: impl Query, arguments: &[DatumWithOid]) -> Vec<UndoEntry> {

@@ -30,12 +30,13 @@ use crate::undo::model::outcome::UndoneRow;
 use crate::undo::model::packed_row::PackedRow;
 use crate::undo::model::plan::UndoPlan;
 use crate::undo::model::request::UndoRequest;
+use crate::undo::model::target::WritePurpose;
 use crate::undo::model::write::by_table;
 use crate::undo::planning::transaction::{GroupedEntries, Undo};
 use crate::undo::reading::activity::LogActivity;
 use crate::undo::reading::entries::LogPosition;
 use crate::undo::reading::responsible::ResponsibleEntries;
-use crate::undo::reading::{already_undone, used_entries};
+use crate::undo::reading::{already_undone, undo_calls, used_entries};
 
 pub struct UndoResult {
     /// For each transaction, the rows that were not written come first, and then the others in the
@@ -53,7 +54,15 @@ pub struct UndoResult {
 }
 
 pub fn undo(request: &UndoRequest) -> UndoResult {
-    query::keeping_plans(|| attempt_until_settled(&SelectedTransactions::of(request)))
+    query::keeping_plans(|| {
+        let began = transaction::clock();
+        let selected = SelectedTransactions::of(request);
+        let result = attempt_until_settled(&selected);
+        if result.rows.iter().any(|row| row.is_written) {
+            undo_calls::record(selected.layout.log.table, WritePurpose::Revert, began);
+        }
+        result
+    })
 }
 
 fn attempt_until_settled(selected: &SelectedTransactions) -> UndoResult {
@@ -230,7 +239,9 @@ impl<'a> UndoAttempt<'a> {
             let staying = &decisions.rows[first_row..];
             side_effects::review(undo, plan, start, staying, &mut self.findings);
         }
-        written.consents.extend(consents.changes(plan, undo.time));
+        written
+            .consents
+            .extend(consents.changes(plan, undo.time, self.selected.request));
         written.references.add(plan);
         written.restored.add(plan);
         written.rows.add(plan);

@@ -4,7 +4,6 @@ use super::{attempt, explained, lines, selection};
 use crate::attachment::literal::text_array;
 use crate::engines::audit::table_name;
 use crate::error::{self, undo as errors};
-use crate::pg::catalog::quote_literal;
 use crate::undo::model::outcome::UndoneRow;
 use crate::undo::model::request::{UndoRequest, UndoSelection};
 use crate::undo::model::stay::{Stay, StayReason};
@@ -24,22 +23,19 @@ pub fn undo(target: Oid, entry: &str) -> Vec<UndoneRow> {
         return Vec::new();
     }
 
-    let mut result = attempt::undo(&UndoRequest {
+    let request = UndoRequest {
         target,
         selection: UndoSelection::Entry(entry),
         confirm: &[],
-    });
+    };
+    let mut result = attempt::undo(&request);
     if !result.confirmations.is_empty() || result.rows.iter().any(UndoneRow::keeps_something) {
         let lines = lines::of(&result);
         let items: BTreeSet<_> = lines
             .iter()
             .filter_map(|one| one.confirm_with.as_ref())
             .collect();
-        let call = format!(
-            "{}, entry => {}",
-            quote_literal(&table_name(target)),
-            quote_literal(entry)
-        );
+        let call = request.as_arguments();
         let report = conflict(&result.rows, &call)
             .unwrap_or_else(|| errors::unconfirmed_undo(&text_array(items), &call));
         error::raise(explained(report, &result, &lines));

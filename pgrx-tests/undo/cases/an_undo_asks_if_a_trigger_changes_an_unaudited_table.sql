@@ -1,0 +1,48 @@
+-- modules: none
+-- Triggers on payments charge a wallet, fill an outbox and end sessions. Only payments and shops are audited.
+\ir ../reverting.sql
+CREATE TABLE shops (slug text PRIMARY KEY, changed_at timestamptz);
+CREATE TABLE signs (shop text REFERENCES shops ON UPDATE CASCADE);
+CREATE TABLE wallets (id int PRIMARY KEY, balance int) PARTITION BY RANGE (id);
+CREATE TABLE tills (id int PRIMARY KEY, total int DEFAULT 0);
+CREATE TABLE payments (id int PRIMARY KEY, amount int, till_id int REFERENCES tills);
+CREATE TABLE all_wallets PARTITION OF wallets DEFAULT;
+CREATE TABLE outbox (event text);
+CREATE TABLE sessions (id int);
+INSERT INTO shops VALUES ('a');
+INSERT INTO signs VALUES ('a');
+INSERT INTO tills VALUES (1);
+INSERT INTO wallets VALUES (1, 90);
+INSERT INTO payments VALUES (1, 10, 1);
+SELECT create_rollup('tills', 'total', 'count(*)', 'payments');
+CREATE FUNCTION run() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN EXECUTE TG_ARGV[0]; RETURN NULL; END $$;
+CREATE TRIGGER announce AFTER INSERT ON payments EXECUTE FUNCTION run('INSERT INTO outbox VALUES (1); DELETE FROM sessions');
+CREATE TRIGGER announce AFTER UPDATE ON shops EXECUTE FUNCTION run('INSERT INTO outbox VALUES (2)');
+SELECT audit_tables(tables => '{shops, payments}');
+
+-- New rows, sessions, a rollup and a cascade need no confirmation.
+INSERT INTO sessions VALUES (1);
+CALL mistake('0', $$DELETE FROM payments; UPDATE shops SET slug = 'b'$$);
+SELECT test.equal(lines(undo()), 'payments 1 reverted; shops a {slug} reverted');
+
+CREATE TRIGGER charge AFTER INSERT ON payments EXECUTE FUNCTION run('UPDATE wallets SET balance = balance - 10');
+CALL mistake('0', 'DELETE FROM payments');
+SELECT test.equal(offer, '{inexact public.wallets}') FROM refusal(undo());
+SELECT test.equal(preview('payments'), 'payments 1 reverted; wallets inexact');
+BEGIN;
+SELECT test.equal(state, NULL, 'confirmed') FROM refusal(undo('{inexact public.wallets}'));
+ROLLBACK;
+SELECT audit_tables(tables => '{payments}', skip => '{wallets}');
+SELECT test.equal(lines(undo()), 'payments 1 reverted');
+
+-- The tables of a benchmark are the extension's own.
+CREATE TABLE staff (id int PRIMARY KEY, pay int);
+CREATE TABLE consents (user_id int PRIMARY KEY, category text DEFAULT 'benchmarks', enabled boolean DEFAULT true);
+INSERT INTO staff SELECT n, n FROM generate_series(1, 12) n;
+INSERT INTO consents SELECT id FROM staff;
+SELECT create_benchmark('public.pays', 'SELECT id AS subject, pay AS value, now() AS observed_at, 1 AS team FROM staff',
+                        dimensions => '{team}', consent => 'consents', watch => '{"staff": "id"}', minimum => 0, maximum => 100);
+CREATE TRIGGER announce AFTER UPDATE ON staff EXECUTE FUNCTION run('INSERT INTO outbox VALUES (3)');
+SELECT audit_tables(tables => '{staff, consents}');
+CALL mistake('0', 'UPDATE staff SET pay = 99 WHERE id = 1; INSERT INTO staff VALUES (13, 5); INSERT INTO consents VALUES (13)');
+SELECT test.equal(lines(undo()), 'consents 13 reverted; staff 1 {pay} reverted; staff 13 reverted');

@@ -1,0 +1,24 @@
+-- modules: none
+-- The log has no trace of a changed secret, but another column of the UPDATE can reveal it.
+\ir ../reverting.sql
+CREATE TABLE users (id int PRIMARY KEY, user_name text, user_password text, twofactor_enabled boolean, twofactor_secret text);
+CREATE TABLE links (id int PRIMARY KEY, title text, access text, is_protected boolean, password text);
+INSERT INTO users VALUES (1, 'ada', 'hash', true, 'seed');
+INSERT INTO links VALUES (1, 'My password tips', 'password', true, 'hash');
+SELECT audit_tables();
+
+CALL mistake('0', $$UPDATE users SET user_name = 'eve'; UPDATE links SET title = 'Test'$$);
+SELECT test.equal(lines(undo()), 'links 1 {title} reverted; users 1 {user_name} reverted');
+
+CALL mistake('0', 'UPDATE users SET twofactor_enabled = false, twofactor_secret = NULL');
+SELECT test.holds(detail ~ '^inexact public.users: column "twofactor_secret"[^\n]*$', detail) FROM refusal(undo());
+CALL mistake('0', 'UPDATE links SET is_protected = false, password = NULL');
+SELECT test.equal(offer, '{inexact public.links}') FROM refusal(undo());
+SELECT test.equal(lines(undo('{inexact public.links}')), 'links 1 {is_protected} reverted');
+
+CALL mistake('0', $$UPDATE links SET access = 'public', password = ''$$);
+SELECT test.equal(offer, '{inexact public.links}') FROM refusal(undo());
+SELECT format('SELECT restore_row(%L, %L, %L, %%L, true)', 'links', '1', entry) AS restore FROM audit_feed('links', page_size => 1) \gset
+SELECT test.fails(format(:'restore', '{}'), '55000', 'column "password" should have');
+SELECT format(:'restore', '{"password": "new"}') \gexec
+SELECT test.equal(access || ' ' || password, 'password new') FROM links;
