@@ -95,6 +95,24 @@ class Pages(Committed):
         self.assertContains(self.changes_of_bob(), "8 more changes")
         self.assertIn("Note “Parent” will be added", headings(self.undo_latest(context=context)))
 
+    def test_a_guest_is_told_from_an_erased_user(self):
+        with acting(None):
+            Note.objects.create(text="By a guest")
+        with acting(self.bob):
+            Note.objects.create(text="By Bob")
+        run(f"SELECT community_core.erase_audit_actor('{self.bob.pk}')")
+        actions = self.client.get(f"{NOTES}/log/recent/").context["actions"]
+        self.assertEqual([action.people[0].name for action in actions[:2]], ["A script or an erased user", "No signed-in user"])
+
+    def test_a_request_keeps_its_button_if_its_newest_entry_was_erased(self):
+        with acting(self.bob):
+            kept = Note.objects.create(text="Kept")
+            erased = Note.objects.create(text="Erased")
+        run(f"SELECT community_core.erase_audit_record('tests_note', '{erased.pk}')")
+        page = self.changes_of_bob()
+        self.assertContains(page, ">Undo</button>", count=1)
+        self.assertEqual(page.context["actions"][0].undoable.key, str(kept.pk))
+
     def test_a_deleted_row_has_its_name_or_else_its_key(self):
         label = Label.objects.create(note=Note.objects.create(text="<b>Tea"))
         with acting(self.bob):

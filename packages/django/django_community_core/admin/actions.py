@@ -58,14 +58,15 @@ class Action:
 
 
 def group_by_request(using: str, changes: list[Change]) -> list[Action]:
-    people = {actor: person_of(actor) for actor in {change.actor for change in changes}}
+    people = {origin: person_of(*origin) for origin in {(change.actor, bool(change.context)) for change in changes}}
     row_names: dict[tuple[str, str | None], str] = {}
     versions = Versions(using, min((change.time for change in changes), default=None))
     actions: dict[object, Action] = {}
     for change in changes:
         action = actions.setdefault(change.action_id(), Action(change.action_id()))
-        if people[change.actor] not in action.people:
-            action.people.append(people[change.actor])
+        person = people[change.actor, bool(change.context)]
+        if person not in action.people:
+            action.people.append(person)
         if action.undoable is None and change.has_values:
             action.undoable = change
         if action.is_full_for(change.table):

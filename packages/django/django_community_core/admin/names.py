@@ -24,10 +24,10 @@ class Person:
     search_term: str
 
 
-def person_of(actor: str | None) -> Person:
-    # An erasure leaves no trace of the actor.
+def person_of(actor: str | None, has_context: bool = False) -> Person:
+    # An erasure removes the actor and the context. The entry then looks like that of a script which set neither.
     if actor is None:
-        return Person("No signed-in user, or an erased one", "")
+        return Person("No signed-in user" if has_context else "A script or an erased user", "")
     if user := user_of(actor):
         full_name = user.get_full_name() if hasattr(user, "get_full_name") else ""
         return Person(full_name or user.get_username(), user.get_username() or actor)

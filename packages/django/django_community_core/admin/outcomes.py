@@ -49,6 +49,7 @@ class RevertLine:
     outcome: str
     later_entry: str | None
     later_actor: str | None
+    later_context: str | None
     confirm_with: str | None
 
     def stays(self) -> bool:
@@ -88,8 +89,8 @@ class OutcomeGroup:
         return sorted({column for line in self.lines for column in line.columns})
 
     def later_people(self) -> list[str]:
-        actors = dict.fromkeys(line.later_actor for line in self.lines if line.later_entry)
-        return [person_of(actor).name for actor in list(actors)[:MOST_KEYS]]
+        origins = dict.fromkeys((line.later_actor, bool(line.later_context)) for line in self.lines if line.later_entry)
+        return list(dict.fromkeys(person_of(*origin).name for origin in list(origins)[:MOST_KEYS]))
 
 
 def group_by_outcome(lines: list[RevertLine]) -> list[OutcomeGroup]:
