@@ -9,5 +9,5 @@ HAYSTACK_CONNECTIONS = {"default": {"ENGINE": "haystack.backends.simple_backend.
 SITE_ID = 1
 OSCAR_EAGER_ALERTS = False
 
-# The simple backend has no index, and says so when a product is saved.
-warnings.filterwarnings("ignore", "update is not implemented")
+# The simple backend has no index, and says so when a product is saved or deleted.
+warnings.filterwarnings("ignore", "(update|remove) is not implemented")

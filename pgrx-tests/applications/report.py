@@ -8,6 +8,15 @@ from django_community_core.database import query
 
 sql = partial(query, "default")
 
+# The excluded columns of each recorded table.
+Tables = dict[str, list[str]]
+
+
+def rows(tables: Tables) -> set[tuple[str, str]]:
+    return {
+        (table, row) for table, excluded in tables.items() for (row,) in sql(f"SELECT (to_jsonb(t) - %s::text[])::text FROM {table} t", excluded)
+    }
+
 
 class Report:
     def __init__(self) -> None:

@@ -3,7 +3,7 @@
 from django.contrib.auth.models import User
 from django.db import DatabaseError, connection
 from django.test import Client
-from report import Report, sql
+from report import Report, Tables, rows, sql
 from wagtail_actions import Action, all_actions
 
 LOG = "public_audit.audit_log"
@@ -11,15 +11,6 @@ UNDO = """
 SELECT DISTINCT change.transaction_id
 FROM community_core.audit_feed(%s, context => %s, page_size => NULL) AS change,
      community_core.undo_transaction(change.table_name, change.entry) AS undone"""
-
-# The excluded columns of each recorded table.
-Tables = dict[str, list[str]]
-
-
-def rows(tables: Tables) -> set[tuple[str, str]]:
-    return {
-        (table, row) for table, excluded in tables.items() for (row,) in sql(f"SELECT (to_jsonb(t) - %s::text[])::text FROM {table} t", excluded)
-    }
 
 
 def send(client: Client, action: Action) -> str:
