@@ -10,7 +10,6 @@
 //! or the live row.
 
 use super::discovery::Discovery;
-use super::found;
 use super::logged_rows::LoggedRows;
 use super::queued::QueuedErasure;
 use super::row_history::{HistoryVersion, RowHistory, history_at};
@@ -75,18 +74,12 @@ impl<'a> Attribution<'a> {
     ) -> Attribution<'a> {
         let mut stored_at = HashMap::new();
         for (link_index, link) in discovery.links.iter().enumerate() {
-            if erasures.is_empty() {
-                break;
-            }
-            let Some(origin) = found::origin(link) else {
-                continue;
-            };
             for erasure in erasures {
                 let at = erasure
                     .stamp
                     .as_ref()
                     .map_or(erasure.searched_at, |stamp| stamp.at);
-                for value in erasure.parents.0.get(&origin).into_iter().flatten() {
+                for value in erasure.parents.for_link(link).into_iter().flatten() {
                     let latest = stored_at.entry((link_index, value)).or_insert(at);
                     *latest = at.max(*latest);
                 }

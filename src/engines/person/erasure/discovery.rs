@@ -103,7 +103,8 @@ impl Reason {
 #[derive(Clone, Default)]
 pub struct LinkRows {
     /// The primary keys of all candidates: the rows in `live`, and those that the log search found.
-    /// This includes rows that were later transferred to somebody else.
+    /// This includes rows that were later transferred to somebody else. An erasure omits the rows
+    /// that it has only found below another party's link, so that their personal columns stay.
     pub keys: BTreeSet<String>,
     /// The primary keys of the live rows that lead to the person now. An erasure may leave this
     /// empty if it covers only deleted rows.
@@ -222,8 +223,8 @@ impl<'a> Discovery<'a> {
     }
 
     /// Searches the logs level by level. Adds the keys of the parent rows that it finds, such as
-    /// order 7, to the `values` of their child links.
-    pub fn descend(&mut self, values: &mut ValuesByLink) {
+    /// order 7, to the `values` of their child links, or to `of_others` below another party's link.
+    pub fn descend(&mut self, values: &mut ValuesByLink, of_others: &mut ValuesByLink) {
         self.ids = self.read_id_periods(values).unwrap_or_default();
         let former_ids: Vec<_> = self
             .ids
@@ -238,7 +239,9 @@ impl<'a> Discovery<'a> {
             }
         }
 
-        search::descend_by_level(self.links, values, |visits| self.read_logs(visits));
+        search::descend_by_level(self.links, values, of_others, |visits| {
+            self.read_logs(visits)
+        });
 
         // The caller may search the tables for `values`, where a former id can be a newcomer's.
         for (link, values) in self.links.iter().zip(values) {
@@ -365,6 +368,7 @@ impl<'a> Discovery<'a> {
 
         let scope = match self.reason {
             Reason::Repetition(_) => ErasureScope::Deleted,
+            _ if visit.is_below_other_party => link.erasure_scope().min(ErasureScope::Deleted),
             _ => link.erasure_scope(),
         };
         let counts_live = self.reason != Reason::Deletion && self.reason.since().is_none();
@@ -460,13 +464,13 @@ impl<'a> Discovery<'a> {
             if !seen.insert((key, history_index)) {
                 continue;
             }
-            for (child, values) in visit.children.iter().zip(&mut referenced) {
-                let child = &self.links[*child];
-                let state = match history.status {
-                    RowStatus::Live => RowState::Live,
-                    _ => RowState::Deleted,
-                };
-                if link.passes_key_to(child, state) {
+            let state = match history.status {
+                RowStatus::Live => RowState::Live,
+                _ => RowState::Deleted,
+            };
+            if visit.passes_keys(state) {
+                for (child, values) in visit.children.iter().zip(&mut referenced) {
+                    let child = &self.links[*child];
                     values.extend(values_for(child, rows, history, &indexes, &wanted));
                 }
             }
@@ -484,8 +488,10 @@ impl<'a> Discovery<'a> {
         let found = &mut self.found[visit.link_index];
         found.spellings.extend(spellings);
         found.to_erase.extend(seen);
-        found.keys.extend(keys);
-        found.live.extend(live);
+        if !visit.is_below_other_party || self.reason == Reason::Verification {
+            found.keys.extend(keys);
+            found.live.extend(live);
+        }
         referenced
     }
 }

@@ -29,6 +29,15 @@ pub enum KeyOrigin {
     /// former personal values were erased. Those may have been the only entries that showed the
     /// owner. Each value is the row's primary key, and the time at which it became the person's.
     Surviving(String),
+    /// The keys of rows that may be somebody else's, as a seller's deleted orders are the buyer's.
+    /// They lead only to deleted rows.
+    OtherParty(Box<KeyOrigin>),
+}
+
+impl KeyOrigin {
+    pub fn of_other_party(self) -> KeyOrigin {
+        KeyOrigin::OtherParty(Box::new(self))
+    }
 }
 
 /// The key values of a person's rows, by table and kind of key, such as `(orders, PrimaryKey([0]))`
@@ -49,6 +58,14 @@ impl FoundKeys {
             }
         }
         found
+    }
+
+    /// Adds the values that a search has found below links with another party.
+    pub fn with_others(mut self, links: &[Link], of_others: ValuesByLink) -> FoundKeys {
+        for ((table, origin), values) in FoundKeys::of(links, of_others).0 {
+            self.add((table, origin.of_other_party()), values);
+        }
+        self
     }
 
     pub fn add(&mut self, origin: (Oid, KeyOrigin), values: impl IntoIterator<Item = LinkValue>) {
@@ -101,17 +118,25 @@ impl FoundKeys {
         self
     }
 
-    /// Adds the stored keys to the `values` to search for: order ids go to every link that
-    /// references `orders.id`. `values` is parallel to `links`.
+    /// Returns the stored keys to search a link for: order ids, if it references `orders.id`. The
+    /// first list has those of the person's own rows, and the second those with another party.
+    pub fn for_link(&self, link: &Link) -> [Vec<&LinkValue>; 2] {
+        let Some((table, origin)) = origin(link) else {
+            return Default::default();
+        };
+        [origin.clone(), origin.of_other_party()]
+            .map(|origin| self.0.get(&(table, origin)).into_iter().flatten().collect())
+    }
+
+    /// Adds both lists of [`FoundKeys::for_link`] to `values`, which is parallel to `links`.
     pub fn pass_to(&self, links: &[Link], values: &mut ValuesByLink) {
         for (link, values) in links.iter().zip(values) {
-            let found = origin(link).and_then(|origin| self.0.get(&origin));
-            values.extend(found.into_iter().flatten().cloned());
+            values.extend(self.for_link(link).into_iter().flatten().cloned());
         }
     }
 }
 
-pub fn origin(link: &Link) -> Option<(Oid, KeyOrigin)> {
+fn origin(link: &Link) -> Option<(Oid, KeyOrigin)> {
     let parent = link.parent.as_ref()?;
     let key = Table::of(parent.table)?.primary_key();
     let index = |column| key.iter().position(|name| name == column);

@@ -196,7 +196,7 @@ impl StayingRows<'_> {
     /// post may have had that slug before.
     fn followed_children(&self, visit: &Visit) -> Vec<(usize, usize)> {
         let link = visit.link;
-        if link.has_other_party || !finds_own_rows(link) {
+        if visit.has_other_party() || !finds_own_rows(link) {
             return Vec::new();
         }
 

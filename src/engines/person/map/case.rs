@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 /// Which of the rows that a link leads to have their log entries erased: from none, through only
 /// the deleted ones, to live rows too.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ErasureScope {
     Nothing,

@@ -110,6 +110,8 @@ pub struct FormerLink {
     dropped_columns: Vec<DroppedColumn>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     has_other_party: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_other_owner: bool,
     /// The link exported its rows without a declaration.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     was_exported: bool,
@@ -148,6 +150,7 @@ impl FormerLink {
             is_forgotten: false,
             dropped_columns: Vec::new(),
             has_other_party: link.has_other_party,
+            has_other_owner: link.has_other_owner,
             was_exported: link.is_default() && link.entry.exported,
             condition: condition.map(|sql| LoggedCondition::new(&link.table, sql)),
             met_by: None,
@@ -307,6 +310,7 @@ impl FormerLink {
             ended: Some(ended),
             is_nullable: self.is_nullable,
             has_other_party: self.has_other_party,
+            has_other_owner: self.has_other_owner,
             ..link
         })
     }
@@ -451,6 +455,7 @@ pub fn merge(
             ended.takes = present.erasure_scope();
             ended.met_by = None;
             link.has_other_party = present.has_other_party;
+            link.has_other_owner = present.has_other_owner;
             link.entry.condition = match present.action {
                 None => present.entry.condition.clone(),
                 Some(_) => None,

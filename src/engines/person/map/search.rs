@@ -3,7 +3,10 @@
 //!
 //! For user 42, the link `orders.user_id` starts with the value 42. If that finds orders 1 and 2,
 //! the *child link* `items.order_id` gets the values 1 and 2, and so on to any depth. Each value is
-//! visited once per link, so cyclic foreign keys are safe.
+//! visited at most twice per link, so cyclic foreign keys are safe.
+//!
+//! If user 42 is only the seller, the orders have *another party*, their buyer. The search keeps such
+//! keys apart at every depth, because no live row below them may be erased with the seller.
 
 use super::foreign_keys::ColumnRef;
 use super::link::{Link, RowState};
@@ -52,6 +55,20 @@ pub struct Visit<'a> {
     /// For each child link, the columns of this link's table that it references, such as `["id"]`.
     pub keys: Vec<&'a [String]>,
     pub children: Vec<usize>,
+    /// The values are the keys of rows that have another party, or of their descendants.
+    pub is_below_other_party: bool,
+}
+
+impl Visit<'_> {
+    /// Checks whether the rows of this visit may belong to somebody else.
+    pub fn has_other_party(&self) -> bool {
+        self.is_below_other_party || self.link.may_belong_to_others()
+    }
+
+    /// Decides whether an erasure descends from a row of this visit to its children.
+    pub fn passes_keys(&self, row: RowState) -> bool {
+        row == RowState::Deleted || !self.has_other_party() && self.link.passes_live_keys()
+    }
 }
 
 /// The result of visiting a link: for each of its child links, the referenced values in the rows
@@ -65,53 +82,78 @@ pub fn descend(
     values: &mut ValuesByLink,
     mut read: impl FnMut(&Visit) -> Referenced,
 ) {
-    descend_by_level(links, values, |visits| {
+    let mut of_others = vec![BTreeSet::new(); links.len()];
+    descend_by_level(links, values, &mut of_others, |visits| {
         visits.iter().map(&mut read).collect()
     });
+    merge(values, &of_others);
 }
 
-/// Fills in the `values` of all child links. `read` is called once per level, with all links that
-/// have new values, so that it can look them up in a single scan of an audit log.
+pub fn merge(values: &mut ValuesByLink, added: &ValuesByLink) {
+    for (values, added) in values.iter_mut().zip(added) {
+        values.extend(added.iter().cloned());
+    }
+}
+
+/// Fills in the `values` of all child links, or `of_others` below a link with another party. `read`
+/// is called once per level, with all links that have new values, so that it can look them up in a
+/// single scan of an audit log.
 pub fn descend_by_level(
     links: &[Link],
     values: &mut ValuesByLink,
+    of_others: &mut ValuesByLink,
     mut read: impl FnMut(&[Visit]) -> Vec<Referenced>,
 ) {
-    let mut open: BTreeMap<_, _> = values
-        .iter()
-        .cloned()
-        .map(Vec::from_iter)
-        .enumerate()
-        .collect();
-    open.retain(|link_index, own| {
-        !own.is_empty() || links[*link_index].entry.holds == Holds::Address
-    });
-
-    let visit = |(link_index, values): (usize, _)| {
-        let link = &links[link_index];
-        let children = links.iter().enumerate();
-        let (children, keys) = children
-            .filter(|(_, child)| child.is_child_of(&link.table))
-            .filter_map(|(link_index, child)| {
-                Some((link_index, &child.parent.as_ref()?.referenced[..]))
-            })
-            .unzip();
-        Visit {
-            link_index,
-            link,
-            values,
-            keys,
-            children,
+    let mut open = BTreeMap::<_, Vec<_>>::new();
+    for (link_index, link) in links.iter().enumerate() {
+        let own = &values[link_index];
+        if !own.is_empty() || link.entry.holds == Holds::Address {
+            open.insert((link_index, false), own.iter().cloned().collect());
         }
+        if !of_others[link_index].is_subset(own) {
+            let others = of_others[link_index].difference(own);
+            open.insert((link_index, true), others.cloned().collect());
+        }
+    }
+
+    let visit = |((link_index, is_below_other_party), values): ((usize, bool), _)| {
+        let mut visit = Visit {
+            link_index,
+            link: &links[link_index],
+            values,
+            keys: Vec::new(),
+            children: Vec::new(),
+            is_below_other_party,
+        };
+        for (child_index, child) in links.iter().enumerate() {
+            // The address that an order owns is the buyer's, and never the seller's.
+            if child.is_child_of(&visit.link.table)
+                && !(child.is_owned() && visit.has_other_party())
+                && let Some(parent) = &child.parent
+            {
+                visit.children.push(child_index);
+                visit.keys.push(&parent.referenced);
+            }
+        }
+        visit
     };
 
     while !open.is_empty() {
         let visits: Vec<_> = std::mem::take(&mut open).into_iter().map(visit).collect();
         for (visit, referenced) in visits.iter().zip(read(&visits)) {
-            for (child, mut found) in visit.children.iter().zip(referenced) {
-                found.retain(|value| values[*child].insert(value.clone()));
+            let has_other_party = visit.has_other_party();
+            for (&child, mut found) in visit.children.iter().zip(referenced) {
+                found.retain(|value| {
+                    if has_other_party {
+                        !values[child].contains(value) && of_others[child].insert(value.clone())
+                    } else {
+                        values[child].insert(value.clone())
+                    }
+                });
                 if !found.is_empty() {
-                    open.entry(*child).or_default().extend(found);
+                    open.entry((child, has_other_party))
+                        .or_default()
+                        .extend(found);
                 }
             }
         }
@@ -151,21 +193,13 @@ fn read_key(visit: &Visit, key: &[String], person: &Person) -> Vec<LinkValue> {
     as_owner(link.table.owner, || query::values(&sql, &[]))
 }
 
-/// Reads the table like [`read_table`], but only for the child links to which an erasure descends
-/// from rows in this state.
-pub fn read_passed_keys(
-    links: &[Link],
-    visit: &Visit,
-    row: RowState,
-    person: &Person,
-) -> Referenced {
-    let read = |(child, key): (&usize, &&[String])| {
-        if !visit.link.passes_key_to(&links[*child], row) {
-            return Vec::new();
-        }
-        read_key(visit, key, person)
-    };
-    visit.children.iter().zip(&visit.keys).map(read).collect()
+/// Reads the table like [`read_table`], if an erasure descends from rows in this state.
+pub fn read_passed_keys(visit: &Visit, row: RowState, person: &Person) -> Referenced {
+    if visit.passes_keys(row) {
+        read_table(visit, person)
+    } else {
+        vec![Vec::new(); visit.children.len()]
+    }
 }
 
 /// Returns an SQL condition on the alias `t` that selects the rows in which the link has one of

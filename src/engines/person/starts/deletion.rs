@@ -157,12 +157,14 @@ fn parent_keys(
     let read = |visit: &Visit| {
         let link = visit.link;
         if link.column != source.key {
-            // The cascade of a key to the person has not run yet, but is certain to delete the row.
+            // The cascade has not run yet, but is certain to delete the row. Another party's link
+            // passes on only the keys of deleted rows.
+            let is_parent_deleted = link.is_direct() || visit.is_below_other_party;
             let row = match link.action {
-                Some(KeyAction::Cascade) if link.is_direct() => RowState::Deleted,
+                Some(KeyAction::Cascade) if is_parent_deleted => RowState::Deleted,
                 _ => RowState::Live,
             };
-            return search::read_passed_keys(links, visit, row, &person);
+            return search::read_passed_keys(visit, row, &person);
         }
         let value = |key: &[String]| key.iter().map(|column| old(column)).collect();
         visit
@@ -190,7 +192,8 @@ fn parent_keys(
         }
     }
 
-    search::descend_by_level(links, &mut values, |visits| {
+    let mut of_others = vec![Default::default(); links.len()];
+    search::descend_by_level(links, &mut values, &mut of_others, |visits| {
         let mut found: Vec<_> = visits.iter().map(read).collect();
         if let Some(discovery) = &mut discovery {
             for (found, logged) in found.iter_mut().zip(discovery.read_logs(visits)) {
@@ -202,7 +205,7 @@ fn parent_keys(
         found
     });
 
-    FoundKeys::of(links, values)
+    FoundKeys::of(links, values).with_others(links, of_others)
 }
 
 /// Clears the cached links, because DDL or a declaration may have changed the map.

@@ -136,7 +136,9 @@ impl LogSearch<'_> {
             !rows.logs.is_empty()
         });
 
-        discovery.descend(values);
+        let mut of_others = vec![BTreeSet::new(); values.len()];
+        discovery.descend(values, &mut of_others);
+        search::merge(values, &of_others);
         warn_of_unknown_owners(&discovery);
         self.warn_of_deleted_together(&audited);
 
