@@ -32,7 +32,6 @@ use audit::recording::leaks;
 use audit::recording::setup::{self, RecordingRequest};
 use audit::tables::selection::TablesRequest;
 use person::map::link::Link;
-use person::spec::Role;
 use pgrx::prelude::*;
 
 /// Returns one [`Engine`] for each type of trigger argument. A feature can have several: audit has
@@ -218,7 +217,7 @@ fn declare_people(
             table.name.to_string(),
             entry.key(),
             entry.exported,
-            entry.columns_with(Role::Excluded),
+            entry.excluded_columns(),
             entry.erasure,
         )
     }))

@@ -125,7 +125,7 @@ impl Answer {
 }
 
 /// The argument of `declare_personal_data` in which a column was given: `column_name`, `exclude`,
-/// `covers` or `dated_by`, respectively.
+/// `covers` or `dated_by`, respectively. A `Secret` was not given.
 #[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Role {
@@ -133,6 +133,8 @@ pub enum Role {
     Excluded,
     Covered,
     Date,
+    /// The column looked like a secret at a declaration, so exports also omit it after a rename.
+    Secret,
 }
 
 /// What the key column contains, such as a person's id, their email address, or the key of a parent
@@ -175,6 +177,13 @@ impl Entry {
             .iter()
             .filter(|(_, roles)| roles.contains(&role));
         columns.map(|(name, _)| name.clone()).collect()
+    }
+
+    /// Returns the columns that are excluded by an argument, or stored as secrets.
+    pub fn excluded_columns(&self) -> Vec<String> {
+        let mut excluded = self.columns_with(Role::Excluded);
+        excluded.extend(self.columns_with(Role::Secret));
+        excluded
     }
 
     pub fn is_shared(&self) -> bool {

@@ -2,8 +2,8 @@
 //! column links its rows to a person. An [`Entry`] contains the call's arguments.
 
 use super::migrations;
-use crate::attachment::module_script;
 use crate::attachment::table::Table;
+use crate::attachment::{module_script, secrets};
 use crate::engines::audit::log_copies::queue;
 use crate::engines::audit::log_copies::stopped;
 use crate::engines::person::map::foreign_keys::ForeignKeys;
@@ -11,9 +11,10 @@ use crate::engines::person::map::link::Link;
 use crate::engines::person::map::{defaults, former, search};
 use crate::engines::person::questions::look_alikes::is_look_alike;
 use crate::engines::person::questions::unmet_conditions;
-use crate::engines::person::spec::{Entry, Holds};
+use crate::engines::person::spec::{Entry, Holds, Role};
 use crate::engines::person::{export, map};
 use crate::error::{self, person as errors};
+use crate::state::module_tables;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
@@ -45,6 +46,7 @@ pub fn declare(table: Oid, mut entry: Entry) {
             }
         }
         warn_of_replaced(&link);
+        store_secrets(&link.table, &mut entry);
         entry.accepts_unmet_condition = unmet_conditions::is_accepted_by_repeating(&link);
         if link.ignores_table() {
             entry.known_keys = Some(
@@ -71,6 +73,24 @@ pub fn declare(table: Oid, mut entry: Entry) {
         let mut links = map::links();
         links.retain(|other| other.column == link.column);
         migrations::store_stopped_links(&links);
+    }
+}
+
+/// Adds the columns that look like secrets, or did at the previous declaration, to an exported
+/// `entry`. Those that it names itself, as in `covers`, keep their role.
+fn store_secrets(table: &Table, entry: &mut Entry) {
+    if !entry.exported || entry.holds == Holds::Owned || module_tables::contains(&table.name) {
+        return;
+    }
+    let mut names = secrets::suspects(table.oid, &[]);
+    if let Some(old) = map::declared(table.oid, &entry.key()) {
+        names.extend(old.columns_with(Role::Secret));
+    }
+    for name in names
+        .into_iter()
+        .filter(|name| table.column(name).is_some())
+    {
+        entry.columns.entry(name).or_insert(vec![Role::Secret]);
     }
 }
 

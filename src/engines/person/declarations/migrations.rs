@@ -7,6 +7,7 @@
 //! `orders.user_id` also removes the link `items.order_id`. So the event triggers compare the whole
 //! map before and after each statement that could remove a link.
 
+use super::renamed_secrets;
 use crate::attachment::module_script;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::EntryNames;
@@ -96,10 +97,11 @@ pub fn before_statement(event: &DdlEvent) {
         });
     }
 
-    if let Some(before) = event
-        .command()
-        .and_then(|command| read_map_before(&command))
-    {
+    let Some(command) = event.command() else {
+        return;
+    };
+    renamed_secrets::refuse(&command);
+    if let Some(before) = read_map_before(&command) {
         RUNNING.with_borrow_mut(|all| all.insert(id, before));
     }
 }

@@ -9,3 +9,4 @@ pub mod column_answer;
 pub mod declare;
 pub mod migrations;
 pub mod people;
+mod renamed_secrets;
