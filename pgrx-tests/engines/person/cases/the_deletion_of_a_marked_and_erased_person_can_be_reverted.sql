@@ -12,6 +12,10 @@ SELECT test.equal(test.logged('name'), 'ada, ghost'), test.holds(test.logged('bo
 SELECT revert_changes('users', context => 'mistake');
 SELECT test.equal(count(*), 2, 'comments') FROM comments;
 
+-- She is still marked, so her name leaves the log again.
+SELECT test.let_days_pass(7);
+SELECT test.equal(test.logged('name'), 'ghost'), test.holds(test.logged('body') ~ 'first', 'the comment stays'), test.equal(test.finding('erasure_marked'), NULL);
+
 -- A call in the same transaction still erases at once.
 SELECT erase_person('users', '2') \; DELETE FROM users WHERE id = 2;
 SELECT test.holds(test.logged('name') !~ 'bob' AND test.logged('body') !~ 'second', 'Bob is erased');

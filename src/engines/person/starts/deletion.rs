@@ -274,13 +274,20 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
         let requested = requested_ids(table, &deleted);
         // A retention policy's deletions are early, and never wait.
         let may_wait = |one: &mut Deleted| !one.is_early && !requested.contains(&one.id);
+        let delayed: Vec<_> = deleted.extract_if(.., may_wait).collect();
+        let erased = erased_while_marked(table, &delayed);
         let mut ids = Vec::new();
-        for one in deleted.extract_if(.., may_wait) {
+        for one in delayed {
             store(table, &one.id, one.values, ErasureState::Waiting);
             if one.row_hash.is_some() {
                 queued::set_row_hash(table, vec![one.id.clone()], one.row_hash);
             }
             ids.push(one.id);
+        }
+        // A revert cancels only the deletion. The person is then still marked, and this wait erases
+        // the values that the DELETE and the revert have logged again.
+        if !erased.is_empty() {
+            waiting::add_marks(table, erased, delay);
         }
         waiting::add(table, ids, delay);
         if deleted.is_empty() {
@@ -320,6 +327,14 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
     }
     let added = job.run(&person, known.clone()).without(&known);
     job.store_keys(person.ids, added);
+}
+
+/// Returns the ids of the deleted people who were marked, and whose erasure has run.
+fn erased_while_marked(people: Oid, deleted: &[Deleted]) -> Vec<String> {
+    let marked = deleted
+        .iter()
+        .filter(|one| one.removal == Removal::DeletionOfMarked);
+    queue::people::remaining_ids(people, Some(marked.map(|one| one.id.clone()).collect()))
 }
 
 fn store(people: Oid, id: &str, parents: FoundKeys, state: ErasureState) {
