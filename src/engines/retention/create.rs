@@ -16,7 +16,7 @@ use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal};
 use crate::pg::role_switch::RoleSwitch;
-use crate::pg::transaction::subtransaction::attempt;
+use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked};
 use crate::pg::trees::expression::Expression;
 use crate::pg::{query, writer};
 use pgrx::PgRelation;
@@ -181,15 +181,21 @@ fn predecessors(table: &Table, spec: &Retention, replaced: &[Policy]) -> Vec<Ret
     lost
 }
 
-fn treats_same_values(one: &Retention, other: &Retention) -> bool {
-    (&one.condition, &one.action, &one.age_column, &one.summary)
-        == (
-            &other.condition,
-            &other.action,
-            &other.age_column,
-            &other.summary,
-        )
+fn treats_same_values(table: &PgRelation, one: &Retention, other: &Retention) -> bool {
+    // A stored condition has the casts that its columns needed then, as from `varchar` to `text`.
+    let simplified = |spec: &Retention| {
+        let condition = Expression::resolve(spec.condition.as_ref()?, table);
+        Some(condition.simplified(table.oid()))
+    };
+    let is_equivalent = || {
+        let owner = RoleSwitch::restricted(catalog::owner(table));
+        with_fixed_settings(|| owner.run(|| simplified(one) == simplified(other)))
+    };
+    (&one.action, &one.age_column, &one.summary)
+        == (&other.action, &other.age_column, &other.summary)
         && one.columns.keys().eq(other.columns.keys())
+        && (one.condition == other.condition
+            || attempt_unless_locked(is_equivalent).unwrap_or(false))
 }
 
 /// Refuses an unnamed policy that would end another one. The caller probably wants both. A policy
@@ -201,7 +207,7 @@ fn refuse_to_end(table: &PgRelation, new: &Retention, replaced: &[Policy]) {
     if !new.is_named
         && let Some(old) = replaced
             .iter()
-            .find(|old| !treats_same_values(&old.spec, new) && !is_stopped(old))
+            .find(|old| !treats_same_values(table, &old.spec, new) && !is_stopped(old))
     {
         error::raise(errors::ends_other_policy(&old.table_name, &old.spec.name));
     }
