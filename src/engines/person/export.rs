@@ -5,6 +5,7 @@
 //! A *link* is a column of the personal data map that references a person, directly
 //! (`orders.user_id`) or through parent rows (`items.order_id`).
 
+use super::map::condition::changed_comparison;
 use super::map::defaults;
 use super::map::gaps;
 use super::map::link::Link;
@@ -52,9 +53,13 @@ pub fn export(person: Option<Uuid>) -> Vec<(String, String)> {
             && (has_people || link.action.is_some())
             && !search::holds_uuids(link)
     };
-    links.retain(|link| {
-        link.leads_to(None) && link.entry.exported && !link.lacks_condition && !is_number(link)
-    });
+    links.retain(|link| link.leads_to(None) && link.entry.exported && !is_number(link));
+    for link in &links {
+        if let Some(comparison) = changed_comparison(&link.table, link.entry.condition.as_ref()) {
+            error::raise(comparison.refusal());
+        }
+    }
+    links.retain(|link| !link.lacks_condition);
 
     let accounts = catalog::find("auth", "users");
     let tables: Vec<_> = links

@@ -1,17 +1,34 @@
 //! Evaluates a declared condition, such as `owner_type = 'User'`, on a row's logged values.
 
+use crate::attachment::names::parse_expression;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable};
 use crate::pg::catalog::{self, columns, quote_ident};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::{attempt, is_about_values, rethrow_if_locked};
+use crate::pg::trees::comparisons::FragileComparison;
 use crate::pg::trees::expression::has_word;
+use crate::state::module_tables;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeMap;
 
 /// The JSON text of each column that a condition reads, or `None` for NULL.
 pub type ConditionValues = BTreeMap<String, Option<String>>;
+
+/// Returns the comparison in a stored condition that does not mean what its author wrote, as
+/// `kind IS DISTINCT FROM 'team'` on a citext column does not. Only an earlier release stored one.
+pub fn changed_comparison(table: &Table, condition: Option<&String>) -> Option<FragileComparison> {
+    // Parsing locks the table, so first look for the keywords of such comparisons.
+    let keywords = ["DISTINCT", "NULLIF", "CASE", "ROW", "SELECT"];
+    let sql = condition.filter(|sql| keywords.iter().any(|word| has_word(sql, word)))?;
+    if module_tables::contains(&table.name) {
+        return None;
+    }
+    parse_expression(table, || sql.clone())
+        .ok()?
+        .changed_comparison()
+}
 
 /// A condition that no longer needs its table, which a migration may be about to drop.
 #[derive(Clone)]

@@ -130,7 +130,9 @@ fn read_links(undeclared: Option<&ColumnRef>) -> Vec<Link> {
             defaults::add(&mut links, &people, &keys);
         }
         for link in &mut links {
-            link.lacks_condition = polymorphic::lacks_condition(link);
+            link.lacks_condition = polymorphic::lacks_condition(link)
+                || condition::changed_comparison(&link.table, link.entry.condition.as_ref())
+                    .is_some();
         }
         link::mark_other_parties(&mut links);
         link::mark_unreached(&mut links);

@@ -9,6 +9,7 @@ use super::{missing_conditions, open_questions, questionnaire};
 use crate::attachment::feature::Engine;
 use crate::attachment::fix::{self, Fix, select};
 use crate::attachment::table::Table;
+use crate::engines::person::map::condition::changed_comparison;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::{self, defaults};
 use crate::engines::person::spec::Holds;
@@ -45,7 +46,18 @@ pub fn require_complete_export(engines: &[&'static Engine], people: &Table) {
         let mut fixes = questionnaire::fixes(&open);
 
         for link in broken_links(people).iter().filter(|one| one.entry.exported) {
-            if link.lacks_condition {
+            if let Some(comparison) = changed_comparison(&link.table, link.entry.condition.as_ref())
+            {
+                texts.push(about(
+                    link,
+                    "has a condition that has become case-sensitive",
+                ));
+                let refusal = comparison.refusal();
+                fixes.push(Fix::advice(format!(
+                    "Repeat declare_personal_data with another condition. {}",
+                    refusal.hint().unwrap_or_default()
+                )));
+            } else if link.lacks_condition {
                 texts.push(about(link, "is polymorphic, and has no condition"));
                 fixes.extend(
                     missing_conditions::finding(link)

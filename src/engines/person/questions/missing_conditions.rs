@@ -68,7 +68,9 @@ pub fn findings() -> Vec<Finding> {
     }
 
     let mut links = map::links();
-    links.retain(|link| link.lacks_condition && link.table.is_owned_by_caller());
+    links.retain(|link| {
+        link.lacks_condition && link.entry.condition.is_none() && link.table.is_owned_by_caller()
+    });
     guard::each(links, |link| finding(&link))
 }
 

@@ -42,8 +42,15 @@ pub fn end_due_delays(people: Oid, ids: &[String]) {
         return;
     }
 
-    let pending = queued::of_people(people, ids.to_vec());
-    let due = waiting::take_due(people, ids.to_vec());
+    // People who still exist go on waiting until the owner has corrected the option `deleted_if`.
+    let mut ready = ids.to_vec();
+    if marks::has_changed_meaning(people) {
+        let present = search::existing_ids(&key, ready.clone());
+        ready.retain(|id| !present.contains(id));
+    }
+
+    let pending = queued::of_people(people, ready.clone());
+    let due = waiting::take_due(people, ready);
     let extents = extents(&key, &due, &waiting_ids(people, ids));
 
     queued::set_row_hash(people, extents.keys().cloned().collect(), None);

@@ -13,6 +13,7 @@ use crate::engines::audit::log_copies::queue::people::PersonRow;
 use crate::engines::audit::log_copies::queue::state::ErasureState;
 use crate::engines::audit::log_copies::waiting::{self, WaitCause};
 use crate::engines::person::erasure::queued;
+use crate::engines::person::map::condition::changed_comparison;
 use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::search;
 use crate::engines::person::spec::{DELETED_IF, People};
@@ -95,6 +96,13 @@ pub fn ids_without_erasure(table: &Table) -> HashSet<String> {
     // The query has returned all marked people if their owner cannot read the queued erasures.
     let stored = HashSet::from_iter(queue::people::stored_ids(table.oid, ids.clone()));
     &HashSet::from_iter(ids) - &stored
+}
+
+/// Checks whether the stored option does not mean what its author wrote. With
+/// `status IS DISTINCT FROM 'active'` on a citext column, `Active` people would be erased.
+pub fn has_changed_meaning(table: Oid) -> bool {
+    let condition = store::read::<People>(table).and_then(|people| people.deleted_if);
+    changed_comparison(&Table::existing(table), condition.as_ref()).is_some()
 }
 
 fn key_and_condition(table: Oid) -> Option<(String, String)> {
