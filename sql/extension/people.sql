@@ -22,7 +22,8 @@ Errors:
 - 42501: The caller does not own the table.
 - 42804: The primary key has another type.
 - 42809: The relation is not a table.
-- 55000: The table has no primary key of one column.
+- 55000: The table has no primary key of one column, or an audited table with these people's rows is not erasable and
+  was not given `erasable => false`.
 
 Example:
 SELECT * FROM community_core.declare_people('members');
@@ -31,8 +32,7 @@ $$;
 COMMENT ON FUNCTION undeclare_people(regclass) IS
 $$Undoes `declare_people`, and changes no row.
 
-Declarations made with `declare_rows` or `declare_personal_data` are retained. The table's waiting erasures are discarded
-with a warning, so call `erase_person` for these people first.
+Declarations made with `declare_rows` or `declare_personal_data` are retained.
 
 Arguments:
 - table: A table of the caller.
@@ -43,6 +43,7 @@ Errors:
 - 22004: `table` is NULL.
 - 42501: The caller does not own the table.
 - 42809: The relation is not a table.
+- 55000: At the commit, if erasures of the table's people are waiting and it has not been declared again.
 
 Example:
 SELECT community_core.undeclare_people('members');

@@ -145,6 +145,8 @@ Errors:
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
 - 42809: The relation is not a table.
+- 55000: The call would add an audited table to the map that is not erasable and was not given `erasable => false`. Or a
+  polymorphic key is already declared for another table.
 
 Example:
 SELECT community_core.declare_personal_data('notes', 'user_id', exclude => '{id}');

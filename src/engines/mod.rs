@@ -211,7 +211,6 @@ fn declare_people(
     let _snapshot = Snapshot::PerQuery.enter();
     let table = required(table, "table").oid();
     let links = person::declarations::people::declare(table, &all());
-    person::questions::unerasable::warn_of_map(table);
     TableIterator::new(links.into_iter().map(|Link { table, entry, .. }| {
         (
             table.name.to_string(),

@@ -24,12 +24,12 @@ INSERT INTO community_state.setting VALUES ('community_core.new_days', 'another 
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE notes (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users ON DELETE CASCADE, score int, made_at timestamptz);
 CREATE TABLE pins (id int PRIMARY KEY, note_id int REFERENCES notes ON DELETE CASCADE, made_at timestamptz);
-CREATE TABLE drafts (id int, user_id int NOT NULL REFERENCES users ON DELETE CASCADE);
+CREATE TABLE drafts (id int, user_id int NOT NULL);
 CREATE TABLE letters (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users ON DELETE CASCADE);
 SELECT audit_changes(name, erasable => true) FROM unnest('{users,notes,letters}'::regclass[]) AS name;
 SELECT audit_changes('drafts');
-ALTER TABLE drafts ADD PRIMARY KEY (id);
 SELECT protect_columns('notes', maintained => '{score}') FROM declare_people('users') LIMIT 1;
+ALTER TABLE drafts ADD PRIMARY KEY (id), ADD FOREIGN KEY (user_id) REFERENCES users ON DELETE CASCADE;
 SELECT declare_rows('pins', 'note_id', 'no');
 ALTER TABLE pins ADD updated_by int REFERENCES users;
 INSERT INTO users VALUES (1);

@@ -19,7 +19,9 @@ ALTER TABLE posts ADD PRIMARY KEY (id);
 \set said `psql -XAtqc "SELECT audit_changes('visits')" 2>&1`
 SELECT test.holds(:'said' ~ 'WARNING: +table public.visits has no primary key', :'said');
 
--- The declaration warns of the stored recordings, and so does a repeated call.
+-- A restore may declare the people of these recordings. Repeated calls then warn.
+SELECT test.fails($$SELECT declare_people('accounts')$$, '55000', 'not erasable');
+SET LOCAL check_function_bodies = off \; SET LOCAL row_security = off \; SELECT declare_people('accounts');
 \set said `psql -XAtqc "SELECT declare_people('accounts')" 2>&1`
 SELECT test.holds(:'said' ~ 'WARNING: +audited table public.accounts .* not erasable' AND :'said' !~ 'table public.prices', :'said');
 \set said `psql -XAtqc "SELECT audit_changes('posts')" 2>&1`

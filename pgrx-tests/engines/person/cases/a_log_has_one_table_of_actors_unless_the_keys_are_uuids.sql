@@ -21,6 +21,11 @@ SELECT test.be('none');
 \set said `psql -qXAt -c "DELETE FROM clerks WHERE id = 1" 2>&1`
 SELECT test.holds(:'said' ~ 'WARNING.*stay actors', :'said'), test.equal(test.actors(), '1');
 SELECT test.holds(test.finding('erasure_actor') ~ 'several tables', test.finding('erasure_actor'));
-SELECT set_option('clerks', 'is_actor', 'off');
+SELECT set_option('users', 'is_actor', 'off');
+SELECT test.let_days_pass(1);
+SELECT test.equal(test.actors(), NULL, 'the erasure is repeated');
+SELECT set_option('clerks', 'is_actor', 'off'), set_option('users', 'is_actor', 'on'), test.act_as(1);
+INSERT INTO clerks VALUES (3);
+SELECT test.be('none');
 \set said `psql -qXAt -c "DELETE FROM users WHERE id = 1" 2>&1`
 SELECT test.equal(:'said', ''), test.equal(test.actors(), NULL), test.equal(test.finding('erasure_actor'), NULL);

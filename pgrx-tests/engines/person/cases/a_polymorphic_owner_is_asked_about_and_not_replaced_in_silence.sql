@@ -12,12 +12,8 @@ CREATE TABLE staff (id int PRIMARY KEY);
 SELECT declare_people('staff');
 SELECT test.erase_at_commit();
 SELECT declare_personal_data('files', 'owner_id', condition => $$owner_type = 'User'$$);
-\set said `psql -qXAt -c "SELECT community_core.declare_personal_data('files', 'owner_id', condition => 'owner_type = ''Staff''')" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING.*User.*no longer counts', :'said');
-
-SELECT declare_parent('files', 'owner_id', 'users');
-\set said `psql -qXAt -c "SELECT community_core.declare_parent('files', 'owner_id', 'staff')" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING.*public.users no longer counts', :'said');
+SELECT test.fails($test$SELECT declare_personal_data('files', 'owner_id', condition => $$owner_type = 'Staff'$$)$test$, '55000', 'rows for public.users');
+SELECT test.fails($$SELECT declare_parent('files', 'owner_id', 'staff')$$, '55000', 'rows for public.users');
 
 -- The hint's way gives each table its own rows.
 SELECT undeclare_personal_data('files', 'owner_id');

@@ -28,8 +28,10 @@ SELECT test.be('none');
 \set said `copy=${PGDATABASE}_copy; createdb -T template0 $copy && pg_dump | psql -qX -o /dev/null $copy 2>&1 && psql -qXAt $copy -c 'UPDATE members SET left_at = now() WHERE id = 2' -c 'SELECT FROM test.let_days_pass(7)' -c "SELECT concat('left: ', test.logged('name'), test.actors())" 2>&1; dropdb $copy`
 SELECT test.equal(btrim(:'said', E'\n'), 'left: ');
 
-\set said `psql -qXAt -c "SELECT community_core.set_option('members', 'deleted_if', NULL)" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING.*will not run: 1', :'said');
+\set said `psql -qXAt -c "SELECT community_core.set_option('members', 'deleted_if', NULL)" 2>&1 || true`
+SELECT test.holds(:'said' ~ 'ERROR.*discard.*: 1', :'said');
+UPDATE members SET left_at = NULL WHERE id = 1;
+SELECT set_option('members', 'deleted_if', NULL);
 ALTER TABLE members DROP left_at;
 SELECT test.let_days_pass(7);
 SELECT test.equal(test.logged('name'), 'ada, bob'), test.equal(ids, NULL), test.equal(has_due_erasures(), false) FROM test.waits;

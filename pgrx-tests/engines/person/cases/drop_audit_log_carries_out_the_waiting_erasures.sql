@@ -10,12 +10,12 @@ UPDATE comments SET ip = NULL;
 INSERT INTO comments VALUES (3, 1, NULL, 'third');
 DELETE FROM users WHERE id = 2;
 
-\set said `psql -qXAt -c BEGIN -c "SELECT community_core.undeclare_people('users')" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING.*discarded.*: 2', :'said');
+\set said `psql -qXAt -c "SELECT community_core.undeclare_people('users')" 2>&1 || true`
+SELECT test.holds(:'said' ~ 'ERROR.*discard.*: 2', :'said');
 
 SELECT stop_audit_changes(name) FROM unnest('{users,diaries,comments}'::regclass[]) AS name;
-\set said `psql -qXAt -c BEGIN -c "SELECT community_core.set_option('public_audit.audit_log', name, value) FROM (VALUES ('on_hold', 'erase'), ('hold', 'Inquiry')) o (name, value)" -c "SELECT community_core.drop_audit_log('public_audit.audit_log')" -c "SELECT test.logged('name')" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING.*is on hold.*ada, bob', :'said');
+\set said `psql -qXAt -c BEGIN -c "SELECT community_core.set_option('public_audit.audit_log', name, value) FROM (VALUES ('on_hold', 'erase'), ('hold', 'Inquiry')) o (name, value)" -c "SELECT community_core.drop_audit_log('public_audit.audit_log')" 2>&1 || true`
+SELECT test.holds(:'said' ~ 'ERROR.*during its legal hold', :'said');
 
 SELECT drop_audit_log('public_audit.audit_log');
 SELECT test.equal(test.logged('name'), 'casper, ghost'), test.equal(test.logged('body'), 'third'), test.equal(test.logged('ip'), NULL);

@@ -60,6 +60,26 @@ pub fn is_unerasable_by_default(table: Oid) -> bool {
     store::read::<Recording>(table).is_some_and(|spec| !spec.erasable && !spec.is_permanent)
 }
 
+/// Returns all tables for which [`is_unerasable_by_default`] is true.
+pub fn unerasable_by_default() -> Vec<Oid> {
+    let recorded = trigger::tables_calling(&[FUNCTION]);
+    trigger::tables_whose(&recorded, &[FUNCTION], |argument| {
+        let spec = serde_json::from_str::<Recording>(argument);
+        spec.is_ok_and(|spec| !spec.erasable && !spec.is_permanent)
+    })
+}
+
+/// Checks whether `audit_changes` would accept `erasable => true` for an audited table.
+pub fn can_become_erasable(table: Oid) -> bool {
+    let log = AuditedTable::of(table).and_then(|audited| audited.log());
+    log.zip(store::read::<Recording>(table))
+        .is_some_and(|(log, recording)| {
+            let relation = crate::pg::catalog::open(table);
+            let log = super::log::Log::open(log.oid);
+            super::recording::mapping::obstacle_to_erasure(&relation, &log, &recording).is_none()
+        })
+}
+
 fn is_erasable(argument: &str) -> bool {
     serde_json::from_str::<Recording>(argument).is_ok_and(|spec| spec.erasable)
 }

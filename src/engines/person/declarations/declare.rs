@@ -3,14 +3,15 @@
 
 use super::migrations;
 use crate::attachment::table::Table;
-use crate::attachment::{module_script, secrets};
+use crate::attachment::{module_script, secrets, stored_rules};
 use crate::engines::audit::log_copies::queue;
 use crate::engines::audit::log_copies::stopped;
 use crate::engines::person::map::foreign_keys::ForeignKeys;
 use crate::engines::person::map::link::Link;
+use crate::engines::person::map::polymorphic::TypeColumn;
 use crate::engines::person::map::{defaults, former, search};
 use crate::engines::person::questions::look_alikes::is_look_alike;
-use crate::engines::person::questions::unmet_conditions;
+use crate::engines::person::questions::{unerasable, unmet_conditions};
 use crate::engines::person::spec::{Entry, Holds, Role};
 use crate::engines::person::{export, map};
 use crate::error::{self, person as errors};
@@ -45,7 +46,7 @@ pub fn declare(table: Oid, mut entry: Entry) {
                     .report(PgLogLevel::WARNING);
             }
         }
-        warn_of_replaced(&link);
+        refuse_second_target(&link);
         store_secrets(&link.table, &mut entry);
         entry.accepts_unmet_condition = unmet_conditions::is_accepted_by_repeating(&link);
         if link.ignores_table() {
@@ -65,7 +66,9 @@ pub fn declare(table: Oid, mut entry: Entry) {
         }
     }
 
-    map::store(table, entry);
+    let is_repair = !module_script::is_running()
+        && !stored_rules::definitions_named::<Entry>(&link.table.name, &entry.key()).is_empty();
+    unerasable::check_declaration(table, is_repair, || map::store(table, entry));
     if !module_script::is_running() {
         queue::people::wake_unfinished();
     }
@@ -122,26 +125,35 @@ fn refuse_ambiguous_id(link: &Link) {
     }
 }
 
-/// Warns if a column without a foreign key is declared again with another parent, or with another
-/// condition that chooses among several tables of people. The caller may want a polymorphic
-/// `owner_id` to reference both `users` and `admins`, but the second declaration replaces the first.
-fn warn_of_replaced(link: &Link) {
-    let Some(old) = map::declared(link.table.oid, &link.column.name) else {
+/// Refuses to declare a polymorphic `owner_id` for `admins` if it is declared for `users`. The caller
+/// probably wants both, but the second declaration would replace the first.
+fn refuse_second_target(link: &Link) {
+    let table = &link.table;
+    let Some(old) = map::declared(table.oid, &link.column.name) else {
         return;
     };
-    if link.action.is_some() {
+    if link.action.is_some()
+        || !matches!(old.holds, Holds::Person | Holds::Parent)
+        || TypeColumn::of(table, &link.column.name).is_none()
+    {
         return;
     }
 
-    let replaced = |old: Option<String>, new: &Option<String>| {
-        old.filter(|old| new.as_ref().is_some_and(|new| new != old))
+    let target = |link: &Link| match (&link.parent, &link.people[..]) {
+        (Some(parent), _) => Some(parent.table),
+        (None, [people]) => Some(*people),
+        (None, _) => None,
     };
-    let mut condition = replaced(old.condition, &link.entry.condition);
-    if condition.is_some() && (link.parent.is_some() || defaults::declared().len() <= 1) {
-        condition = None;
-    }
-    if let Some(former) = replaced(old.parent, &link.entry.parent).or(condition) {
-        errors::declaration_replaced(&link.table.name.to_string(), &link.column.name, &former)
-            .report(PgLogLevel::WARNING);
+    // A key without a condition exports and erases nothing yet.
+    if old.condition.is_some()
+        && let Some(former) = target(&map::link_of(table.oid, &old))
+        && target(link).is_some_and(|new| new != former)
+    {
+        let former = Table::existing(former).name.to_string();
+        error::raise(errors::second_target(
+            &table.name.to_string(),
+            &link.column.name,
+            &former,
+        ));
     }
 }

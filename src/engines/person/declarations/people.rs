@@ -7,16 +7,16 @@ use super::migrations;
 use crate::attachment::feature::Engine;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
-use crate::attachment::{check, store};
+use crate::attachment::{check, store, stored_rules};
 use crate::engines::audit::log_copies::queue;
 use crate::engines::person::map;
 use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::former;
 use crate::engines::person::map::link::Link;
-use crate::engines::person::questions::open_questions;
+use crate::engines::person::questions::{open_questions, unerasable};
 use crate::engines::person::spec::People;
-use crate::engines::person::starts::deadlines;
 use crate::engines::person::starts::deletion::{self, DeletedFrom, Removal};
+use crate::engines::person::starts::discards;
 use crate::engines::person::starts::marks::{self, WatchedTable};
 use crate::engines::person::starts::reloads;
 use crate::error::{self, person as errors};
@@ -37,7 +37,8 @@ pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
     let deleted_if = store::read::<People>(table).and_then(|old| old.deleted_if);
     let people = People { key, deleted_if };
     check::require_valid(table, &people);
-    store::write(table, &people);
+    let is_repair = !stored_rules::definitions::<People>(&Table::existing(table).name).is_empty();
+    unerasable::check_declaration(table, is_repair, || store::write(table, &people));
 
     let mut links = map::links();
     links.retain(|link| link.leads_to(Some(table)));
@@ -59,7 +60,7 @@ pub fn undeclare(table: Oid) -> bool {
         .for_removal(table, &People::default())
         .acquire();
 
-    deadlines::warn_of_discarded(table);
+    discards::refuse_for_all(table);
     former::forget_people(table);
     store::take::<People>(table).is_some()
 }

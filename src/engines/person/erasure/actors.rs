@@ -4,7 +4,7 @@
 //! The option is never inferred. If employees are the actors, erasing customer 1 as an actor would
 //! remove employee 1 from the log for good.
 
-use super::discovery::Discovery;
+use super::discovery::{self, Discovery};
 use crate::attachment::options;
 use crate::engines::audit::log_copies::{AuditedTable, actors};
 use crate::engines::person::map::defaults::{self, Declared};
@@ -61,6 +61,7 @@ impl ActorTables {
                 other_log.is_some_and(|other_log| other_log.oid == log.oid)
             };
             if let Some(other) = self.with_similar_ids(own).find(is_in_log) {
+                discovery::note_skipped_table();
                 let [own, other] = [own, other].map(|one| one.table.name.to_string());
                 errors::actor_is_ambiguous(&own, &other, &log.name.to_string())
                     .report(PgLogLevel::WARNING);

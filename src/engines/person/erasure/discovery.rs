@@ -53,7 +53,12 @@ backend_state! {
     static SKIPPED_TABLES: Cell<u64> = const { Cell::new(0) };
 }
 
-/// Returns how often [`Reason::guard`] has turned an error into a warning in this session.
+/// Keeps the running erasure queued, so that `maintain()` repeats it.
+pub fn note_skipped_table() {
+    SKIPPED_TABLES.set(SKIPPED_TABLES.get() + 1);
+}
+
+/// Returns how often an erasure has skipped a table or log with a warning in this session.
 pub fn skipped_tables() -> u64 {
     SKIPPED_TABLES.get()
 }
@@ -90,7 +95,7 @@ impl Reason {
     /// warning that the log retains the person's values, and the result is `T::default()`.
     pub fn guard<T: Default>(self, table: &Table, work: impl FnOnce() -> T) -> T {
         self.attempt(work).unwrap_or_else(|reason| {
-            SKIPPED_TABLES.set(SKIPPED_TABLES.get() + 1);
+            note_skipped_table();
             errors::erasure_skipped_table(&table.name.to_string(), &reason)
                 .report(PgLogLevel::WARNING);
             T::default()

@@ -1,17 +1,19 @@
-//! Warns about *unerasable* tables: application tables that lead to a table of `declare_people`,
+//! Finds *unerasable* tables: application tables that lead to a table of `declare_people`,
 //! and were passed to `audit_changes` without `erasable`. Their log entries keep a deleted person's
 //! values.
 
 use crate::attachment::finding::Finding;
-use crate::attachment::fix::Fix;
+use crate::attachment::fix::{Fix, select};
 use crate::attachment::module_script;
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::is_unerasable_by_default;
+use crate::engines::audit::log_copies::{
+    can_become_erasable, is_unerasable_by_default, unerasable_by_default,
+};
 use crate::engines::person::map;
 use crate::engines::person::map::case::ErasureScope;
 use crate::engines::person::map::defaults;
 use crate::error;
-use crate::pg::catalog;
+use crate::pg::{catalog, writer};
 use crate::state::module_tables;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
@@ -47,11 +49,44 @@ fn find(related: Option<Oid>) -> Vec<(Table, ErrorReport)> {
     described.collect()
 }
 
-/// Warns about each unerasable table whose rows lead to the table `people`, after `declare_people`.
-pub fn warn_of_map(people: Oid) {
-    for (_, warning) in find(Some(people)) {
+/// Runs `declare`, which stores a declaration on `table`. Raises 55000 if it has made a table
+/// unerasable, unless it repairs a lost declaration or is part of a restore. Otherwise warns about the
+/// related tables that are unerasable.
+pub fn check_declaration(table: Oid, is_repair: bool, declare: impl FnOnce()) {
+    // Reading the map is slow, and few databases have such a recording.
+    let has_candidates = || {
+        let mut tables = unerasable_by_default().into_iter().filter_map(Table::of);
+        tables.any(|one| !module_tables::contains(&one.name))
+    };
+    if module_script::is_running() || !has_candidates() {
+        return declare();
+    }
+    let before: Vec<_> = find(None).into_iter().map(|(known, _)| known.oid).collect();
+    declare();
+
+    let mut added: Vec<_> = find(None).into_iter().map(|(found, _)| found).collect();
+    added.retain(|found| !before.contains(&found.oid));
+    if !added.is_empty() && !is_repair && !writer::is_restore(Table::existing(table).owner) {
+        let names: Vec<_> = added.iter().map(|one| one.name.to_string()).collect();
+        let calls: Vec<_> = added
+            .iter()
+            .map(|one| choice(one, can_become_erasable(one.oid)))
+            .collect();
+        error::raise(error::person::unerasable_tables(
+            &names.join(", "),
+            &calls.join("; "),
+        ));
+    }
+    for (_, warning) in find(Some(table)) {
         warning.report(PgLogLevel::WARNING);
     }
+}
+
+fn choice(table: &Table, erasable: bool) -> String {
+    select(&format!(
+        "audit_changes({}, erasable => {erasable})",
+        table.literal()
+    ))
 }
 
 pub fn is_unerasable(table: Oid) -> bool {
@@ -59,7 +94,7 @@ pub fn is_unerasable(table: Oid) -> bool {
     tables.iter().any(|(found, _)| found.oid == table)
 }
 
-/// Warns if `table` is unerasable. Called when auditing starts, or one of its columns is declared.
+/// Warns if `table` is unerasable. Called when `audit_changes` repeats a stored recording.
 pub fn warn_of_table(table: Oid) {
     if is_unerasable_by_default(table)
         && let Some((_, warning)) = find(Some(table))
@@ -72,12 +107,7 @@ pub fn warn_of_table(table: Oid) {
 
 pub fn all() -> Vec<Finding> {
     let finding = |(table, warning): (Table, ErrorReport)| {
-        let call = |erasable: bool| {
-            format!(
-                "SELECT community_core.audit_changes({}, erasable => {erasable})",
-                table.literal()
-            )
-        };
+        let call = |erasable| choice(&table, erasable);
         let keep = "to keep all entries on purpose";
         let fixes = if table.primary_key().is_empty() {
             [

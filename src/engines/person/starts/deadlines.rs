@@ -6,7 +6,6 @@
 //! the deletion are then erased, and the later ones are retained.
 
 use super::{marks, reloads};
-use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{LoggedTable, NOW};
 use crate::engines::audit::log_copies::queue;
 use crate::engines::audit::log_copies::queue::state::ErasureState;
@@ -20,7 +19,7 @@ use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, Person};
 use crate::engines::person::spec::DELETED_IF;
-use crate::error::person as errors;
+use crate::error::{self, person as errors};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::ToIsoString;
@@ -184,12 +183,10 @@ pub(super) fn job_until<'a>(
 /// Erases the waiting people from a log that is about to be dropped, because no undo can use it
 /// afterwards. A person's erasure goes on waiting for the other logs that it covers.
 pub fn carry_out_in(log: Oid) {
-    let waiting: Vec<_> = waiting::all().into_iter().map(|one| one.people).collect();
     let deferred = queue::people::list()
         .into_iter()
         .filter(|one| one.state == ErasureState::Waiting);
     let mut tables: Vec<_> = deferred.map(|erasure| erasure.people).collect();
-    tables.extend(&waiting);
     tables.sort_by_key(|table| table.to_u32());
     tables.dedup();
 
@@ -202,13 +199,7 @@ pub fn carry_out_in(log: Oid) {
             continue;
         };
         if logged.is_on_hold() {
-            // The caller warns of the erasures that only the hold has deferred.
-            if waiting.contains(&people) {
-                let table = Table::existing(people).name.to_string();
-                errors::waiting_under_hold(&table, &logged.log().name.to_string())
-                    .report(PgLogLevel::WARNING);
-            }
-            continue;
+            error::raise(error::audit::drop_on_hold(&logged.log().name.to_string()));
         }
 
         for (until, erasures) in as_if_due(&key, &queued::all()) {
@@ -222,16 +213,6 @@ pub fn carry_out_in(log: Oid) {
                 job.store_keys(person.ids, found.without(&known));
             }
         }
-    }
-}
-
-/// Tells the caller of `undeclare_people` that the table's waiting erasures will not run.
-pub fn warn_of_discarded(people: Oid) {
-    let mut waiting = queue::people::list();
-    waiting.retain(|erasure| erasure.people == people && erasure.state == ErasureState::Waiting);
-    if !waiting.is_empty() && defaults::key_of(people).is_some() {
-        let table = Table::existing(people).name.to_string();
-        errors::waiting_discarded(&table, waiting.len()).report(PgLogLevel::WARNING);
     }
 }
 

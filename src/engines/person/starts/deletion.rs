@@ -9,7 +9,7 @@
 //! A *link* is a column of the personal data map that references a person, directly
 //! (`orders.user_id`) or through parent rows (`items.order_id`).
 
-use super::marks;
+use super::{discards, marks};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::queue;
@@ -24,7 +24,7 @@ use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::link::{Link, RowState};
 use crate::engines::person::map::search::{self, Person, Visit};
 use crate::engines::person::map::{self, defaults};
-use crate::error::person as errors;
+use crate::error::{self, person as errors};
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::context::{SAFE_SEARCH_PATH, message_start, with_settings};
 use crate::pg::transaction;
@@ -115,7 +115,17 @@ pub fn queue_erasure(source: DeletedFrom, removal: Removal, old: impl Fn(&str) -
         row_hash: None,
     };
     QUEUE.with_borrow_mut(|queue| queue.deleted.push(deleted));
-    deferred::at_commit(Stage::Erasure, erase_queued);
+    finish_at_commit();
+}
+
+/// A stage runs only one function, so this one also checks the transaction's `discards`.
+pub fn finish_at_commit() {
+    deferred::at_commit(Stage::Erasure, || {
+        erase_queued();
+        if !deferred::is_finishing(Stage::Erasure) {
+            discards::refuse_remaining();
+        }
+    });
 }
 
 /// Adds the hash of the deleted row to the erasure that [`queue_erasure`] has just queued for `id`.
@@ -247,7 +257,11 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
         .people
         .map_or(Some(source.key.clone()), defaults::key_of)
     else {
-        return errors::people_gone().report(pgrx::PgLogLevel::WARNING);
+        let requested = requested_ids(source.key.table, &deleted);
+        if deleted.iter().any(|one| !requested.contains(&one.id)) {
+            error::raise(errors::people_gone());
+        }
+        return;
     };
 
     let marks = deleted.extract_if(.., |one| one.removal == Removal::Mark);
@@ -299,7 +313,7 @@ fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
     // afterwards.
     if let Some(log) = job.find_log(LoggedTable::postpones_erasure) {
         if !crate::state::has_table(queue::people::TABLE) {
-            crate::error::raise(errors::erasure_waits(&log));
+            error::raise(errors::erasure_waits(&log));
         }
         for one in deleted {
             store(source.key.table, &one.id, one.values, ErasureState::Waiting);

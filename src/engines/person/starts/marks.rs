@@ -5,6 +5,7 @@
 //! UPDATE without WHERE would otherwise erase everybody. The wait also lets the application's jobs
 //! blank the person's other rows first. `deadlines` runs the erasure if the mark is still there.
 
+use super::discards;
 use crate::attachment::names::parse_expression;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, options, store};
@@ -25,9 +26,9 @@ use crate::pg::query::{self, Statement};
 use crate::pg::rows::row::{StoredColumn, TriggerTuple, is_same};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::pg::trees::expression::Expression;
+use pgrx::PgTrigger;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{self, Oid};
-use pgrx::{PgLogLevel, PgTrigger};
 use std::collections::HashSet;
 use std::rc::Rc;
 
@@ -41,7 +42,13 @@ pub fn store_condition(table: Oid) {
         return;
     };
 
-    people.deleted_if = options::stored(table, DELETED_IF).map(|text| {
+    // Removing a condition that a migration has broken is a repair.
+    let option = options::stored(table, DELETED_IF);
+    if option.is_none() && check::is_resolved(table, &people) && !has_changed_meaning(table) {
+        discards::refuse_for_marked(table);
+    }
+
+    people.deleted_if = option.map(|text| {
         let resolve = || Expression::of_condition(DELETED_IF, &text, &catalog::open(table));
         let condition = attempt_unless_locked(resolve)
             .unwrap_or_else(|cause| error::raise(errors::unfit_deleted_if(&text, &cause)));
@@ -56,13 +63,6 @@ pub fn store_condition(table: Oid) {
     });
     check::require_valid(table, &people);
     store::write(table, &people);
-
-    let mut waits = waiting::of_table(table, None);
-    waits.retain(|wait| wait.cause == WaitCause::Mark);
-    if people.deleted_if.is_none() && !waits.is_empty() {
-        let name = Table::existing(table).name.to_string();
-        errors::marks_are_ignored(&name, waits.len()).report(PgLogLevel::WARNING);
-    }
 }
 
 /// Checks for an immutable boolean that depends on the row. `true` would mark everybody.

@@ -8,6 +8,7 @@
 
 pub mod deadlines;
 pub mod deletion;
+pub mod discards;
 pub mod late_writes;
 pub mod marks;
 pub mod preview;
