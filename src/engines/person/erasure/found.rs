@@ -6,7 +6,7 @@
 
 use crate::attachment::table::Table;
 use crate::engines::person::map::link::Link;
-use crate::engines::person::map::search::{LinkValue, ValuesByLink};
+use crate::engines::person::map::search::{self, LinkValue, ValuesByLink};
 use pgrx::pg_sys::Oid;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeSet, HashMap};
@@ -128,11 +128,22 @@ impl FoundKeys {
             .map(|origin| self.0.get(&(table, origin)).into_iter().flatten().collect())
     }
 
-    /// Adds both lists of [`FoundKeys::for_link`] to `values`, which is parallel to `links`.
-    pub fn pass_to(&self, links: &[Link], values: &mut ValuesByLink) {
+    /// Adds the keys of the person's own rows to `values`, which is parallel to `links`, and returns
+    /// those with another party.
+    pub fn pass_apart(&self, links: &[Link], values: &mut ValuesByLink) -> ValuesByLink {
+        let mut of_others = Vec::new();
         for (link, values) in links.iter().zip(values) {
-            values.extend(self.for_link(link).into_iter().flatten().cloned());
+            let [own, others] = self.for_link(link);
+            values.extend(own.into_iter().cloned());
+            of_others.push(others.into_iter().cloned().collect());
         }
+        of_others
+    }
+
+    /// Adds all stored keys to `values`, for a search that erases nothing.
+    pub fn pass_to(&self, links: &[Link], values: &mut ValuesByLink) {
+        let of_others = self.pass_apart(links, values);
+        search::merge(values, &of_others);
     }
 }
 

@@ -9,7 +9,7 @@
 //! A *link* is a column of the personal data map that references a person, directly
 //! (`orders.user_id`) or through parent rows (`items.order_id`).
 
-use super::{discards, marks};
+use super::marks;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::queue;
@@ -115,17 +115,7 @@ pub fn queue_erasure(source: DeletedFrom, removal: Removal, old: impl Fn(&str) -
         row_hash: None,
     };
     QUEUE.with_borrow_mut(|queue| queue.deleted.push(deleted));
-    finish_at_commit();
-}
-
-/// A stage runs only one function, so this one also checks the transaction's `discards`.
-pub fn finish_at_commit() {
-    deferred::at_commit(Stage::Erasure, || {
-        erase_queued();
-        if !deferred::is_finishing(Stage::Erasure) {
-            discards::refuse_remaining();
-        }
-    });
+    deferred::at_commit(Stage::Erasure, erase_queued);
 }
 
 /// Adds the hash of the deleted row to the erasure that [`queue_erasure`] has just queued for `id`.

@@ -2,7 +2,6 @@
 //! removal of the option `deleted_if`. The commit fails instead of the call, because a migration may
 //! declare the people or set the option again.
 
-use super::deletion;
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::queue;
@@ -13,6 +12,7 @@ use crate::engines::person::spec::People;
 use crate::error::{self, person as errors};
 use crate::pg::catalog::literal_list;
 use crate::pg::transaction;
+use crate::pg::transaction::deferred::{self, Stage};
 use pgrx::pg_sys::{Oid, TransactionId};
 use std::cell::RefCell;
 use std::collections::{HashMap, HashSet};
@@ -76,14 +76,12 @@ fn refuse_at_commit(people: Oid, removed: Removed, ids: Vec<String>) {
         ids: ids.into_iter().collect(),
     };
     DISCARDS.with_borrow_mut(|all| all.push(discard));
-    deletion::finish_at_commit();
+    deferred::at_commit(Stage::DiscardedErasures, || {
+        DISCARDS.take().iter().for_each(refuse)
+    });
 }
 
 /// Raises 55000 unless the transaction has restored what it removed, or erased the waiting people.
-pub fn refuse_remaining() {
-    DISCARDS.take().iter().for_each(refuse);
-}
-
 fn refuse(discard: &Discard) {
     let table = &discard.table;
     let mut successors = [table.oid].into_iter().chain(table.name.find_table());
