@@ -22,6 +22,17 @@ pub fn only_acts(column: &str) -> bool {
     words.iter().any(|word| is_in(ACTORS, word)) || words.windows(2).any(is_deed)
 }
 
+/// Words for a person to whom somebody else has done something, often without their knowledge.
+const TARGETS: &str = "blocked blockee muted ignored hidden banned reported flagged followed followee liked likee \
+                       viewed visited rated reviewed reviewee target";
+
+/// Checks for a name like `blocked_id` or `reported_user_id`, but not `blocked_by`.
+pub fn is_target(column: &str) -> bool {
+    let words = words(column);
+    let is_listed = |word: &String| TARGETS.split_whitespace().any(|one| one == word);
+    words.iter().any(is_listed) && words.iter().all(|word| word != "by")
+}
+
 /// Checks whether the column is named like a key to the table, as `user_id` and `targetUserId` are
 /// to `auth_users`.
 pub fn refers_to(column: &str, table: &str) -> bool {

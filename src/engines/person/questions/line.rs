@@ -3,7 +3,7 @@
 //! person's. An [`Offer`] is one column that such a line can propose.
 
 use crate::attachment::table::Table;
-use crate::engines::person::map::column_names::refers_plainly_to;
+use crate::engines::person::map::column_names::{is_target, refers_plainly_to};
 use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::link::Link;
 use crate::pg::catalog::columns;
@@ -32,6 +32,8 @@ pub enum Preference {
     Related(usize),
     /// A key like `updated_by`.
     ActingKey,
+    /// A key like `blocked_id`. The export would tell that person who has blocked them.
+    TargetKey,
 }
 
 pub struct Offer {
@@ -52,6 +54,8 @@ impl Offer {
             Preference::ActingKey
         } else if people.any(|one| refers_plainly_to(&link.column.name, &one.name.relation)) {
             Preference::PlainKey
+        } else if is_target(&link.column.name) {
+            Preference::TargetKey
         } else {
             Preference::OtherKey
         };
