@@ -60,6 +60,7 @@ class Orphans(Committed):
     def test_an_orphan_returns_while_the_erasure_of_its_editor_is_delayed(self):
         query("default", "SELECT community_core.set_option(%s, 'erase_after', '7 days')", log_name())
         self.addCleanup(query, "default", "SELECT community_core.set_option(%s, 'erase_after', NULL)", log_name())
+        self.addCleanup(query, "default", "SELECT community_core.erase_person('auth_user', %s)", str(self.bob.pk))
         self.delete_pages()
         self.bob.delete()
         waiting = "SELECT value FROM community_core.status() WHERE check_name = 'erasure_waiting'"
