@@ -4,9 +4,10 @@
 SET search_path = public, community_core;
 CREATE VIEW warning AS SELECT hint FROM status() WHERE check_name = 'audit_erasable';
 CREATE TABLE users (id int PRIMARY KEY);
-CREATE TABLE visits (user_id int NOT NULL REFERENCES users ON DELETE CASCADE, body text);
+CREATE TABLE visits (user_id int NOT NULL, body text);
 SELECT audit_tables('{users,visits}');
 SELECT declare_people('users');
+ALTER TABLE visits ADD FOREIGN KEY (user_id) REFERENCES users ON DELETE CASCADE;
 SELECT test.erase_at_commit();
 TABLE warning \gexec
 SELECT test.equal(count(*), 0, 'warnings before the key is added') FROM warning;

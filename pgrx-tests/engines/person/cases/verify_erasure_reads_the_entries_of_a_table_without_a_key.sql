@@ -5,6 +5,7 @@ SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE logins (user_id int REFERENCES users ON DELETE CASCADE, place text);
 SELECT count(*) FROM audit_tables('{users,logins}');
+SELECT audit_changes('logins', erasable => false);
 SELECT count(*) FROM declare_people('users');
 SELECT test.erase_at_commit();
 INSERT INTO users VALUES (1), (2);
