@@ -66,7 +66,10 @@ fn assert_opens_whole(version: &str, database: &Database, upgrade: &str) {
     if matches!(version, "0.4.0" | "0.5.0") {
         // These releases have a legal hold, but no table yet in which an erasure could wait for its end.
         let refusal = client.batch_execute("DELETE FROM auth.users WHERE id = (SELECT id FROM auth.users ORDER BY id DESC LIMIT 1)");
-        assert!(format!("{refusal:?}").contains("is on hold"), "{refusal:?}");
+        assert!(
+            format!("{refusal:?}").contains("community_core UPDATE"),
+            "{refusal:?}"
+        );
     } else {
         live_on(&mut client);
     }

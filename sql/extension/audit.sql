@@ -22,7 +22,8 @@ Arguments:
 
 Errors:
 - 22004: `log` is NULL.
-- 42501: The caller does not own the table.
+- 22023: The table is audited.
+- 42501: The caller does not own the table, or may not create the trigger on `auth.users` that a new log with `erasable` needs.
 - 42703: A column does not exist.
 - 42804: A `chain_by` column has an unsupported type.
 - 42P16: The table or an erasable column does not meet the requirements above.
@@ -70,7 +71,7 @@ Returns: One line of JSON for each chain and lane, with log, chain, size, hash a
 
 Errors:
 - 42501: The caller neither owns nor audits one of the logs.
-- 55000: The table is not an audit log.
+- 55000: The table is not an audit log, or a log is damaged.
 
 Example:
 SELECT community_core.audit_checkpoint('staff_actions') AS checkpoint \gset

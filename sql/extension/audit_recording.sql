@@ -12,8 +12,8 @@ its length. Virtual columns are not logged. Columns that look like secrets are e
 until the log's option `accepted` lists them and the call is repeated.
 
 Calling it again with `log` replaces `mapping` and `exclude`. Without `log`, an empty `mapping` or `exclude` leaves that
-setting unchanged. Removing an exclusion raises a warning. Adding one also does if the table has entries, because they
-retain the column's values. After `stop_audit_changes`, this call does not restore the former exclusions.
+setting unchanged. An exclusion ends only if the log's option `accepted` lists the column, also after `stop_audit_changes`.
+Adding one raises a warning if the table has entries, because they retain the column's values.
 
 Arguments:
 - target: A table owned by the caller. Its owner needs INSERT on the log. Its partitions are audited too.
@@ -31,7 +31,8 @@ Errors:
 - 22004: `target` or `exclude` is NULL.
 - 22023: The mapping is invalid, or the table is an audit log or one of its internal tables. Its parent is not audited, its
   primary key looks like a secret, or it has rows of declared people that could never be erased and `erasable` is NULL.
-- 42501: The caller does not own the table.
+  The call would log an excluded column that the log has not accepted.
+- 42501: The caller does not own the table, or a new log needs a trigger on `auth.users` that the caller may not create.
 - 42703: A column does not exist.
 - 55000: The table is not an audit log.
 
@@ -90,8 +91,8 @@ $$Returns the recorded columns of a row as they were at a given time.
 It computes the row forwards from its earlier entries, or backwards from the later ones and the current row. It reads the
 current row only if the caller may select it.
 
-The result has the columns that existed at that time. A column whose value is known from neither side, such as one that
-has since been dropped, is omitted with a warning.
+The result has the columns that existed at that time. A column that has since been dropped or excluded, and whose value no
+entry has, is omitted with a warning.
 
 Arguments:
 - target: An audited table with a primary key.
@@ -178,7 +179,8 @@ Arguments:
 - log: One log to erase from. NULL means the table's log and those that it used before.
 
 Returns: The number of entries that were `erased`, and of those `kept` because they were written without the option
-`erasable` of `audit_changes`. `kept` is NULL if the call skipped a log of another role.
+`erasable` of `audit_changes`, or because unaudited changes leave open whether those under a former key are this row's.
+`kept` is NULL if the call skipped a log of another role.
 
 Errors:
 - 22004: A required argument is NULL.

@@ -11,7 +11,7 @@ Unless you list them in `tables`, the call skips internal tables and the tables 
 and other owners. It also skips partitions, inheritance children, unlogged tables, tables without a primary key, and tables
 that appear to store secrets. The last applies if the primary key's name suggests a secret, or if the table's name ends in
 session, token, credential, authenticator or confirmation, or a plural of these. If you list a table without a primary
-key, it is audited, but its entries are not erasable. A table that Citus manages is skipped even if you list it. A listed
+key, its entries are not erasable, so it must not have rows of declared people. A table that Citus manages is skipped even if you list it. A listed
 table that appears to store secrets is audited too, but a secret primary key must be in the log's option `accepted`.
 
 Repeat the call after each migration. It audits new tables, and excludes new rollups and secrets. A table that is already
@@ -45,8 +45,9 @@ Errors:
 - 22023: A table is in both `tables` and `skip`, or an exclusion refers to a table that the call does not cover. A partition
   would have different settings from its table. The schema's tables use several logs, or the log cannot erase records.
   A listed table is an audit log, has a parent that is not audited, or has a primary key that looks like a secret.
+  A listed table has rows of declared people, and no primary key.
 - 3F000: The schema does not exist.
-- 42501: The caller does not own a named table, or may not create the log's schema.
+- 42501: The caller does not own a named table, or may not create a new log's schema or its trigger on `auth.users`.
 - 42622: The name `<schema>_audit` is too long.
 - 42703: A column does not exist.
 - 42P01: A table does not exist.

@@ -135,9 +135,8 @@ fn audit_changes(
     };
     catalog::require_own_table(target.oid);
     setup::require_audited_parent(&target, &request.exclude, request.log, &[]);
-    let permanent_call = request.permanent_call(&target);
 
-    let obstacle = setup::attach(target.oid, request, &leaks::rollup_test(&all()));
+    let obstacle = setup::attach(target.oid, &request, &leaks::rollup_test(&all()));
     if let Some(reason) = obstacle
         && person::questions::unerasable::is_unerasable(target.oid)
     {
@@ -145,7 +144,7 @@ fn audit_changes(
         error::raise(error::audit::unerasable_recording(
             &name,
             &reason,
-            &permanent_call,
+            &request.permanent_call(&target),
         ));
     }
     setup::warn_of_missing_key(&target);
@@ -177,7 +176,11 @@ fn audit_tables(
         exclude: required(exclude, "exclude").0,
         log: log.map(Regclass::oid),
     };
-    let reports = audit::tables::record(&request, &all());
+    let reports = audit::tables::record(
+        &request,
+        &all(),
+        person::questions::unerasable::is_unerasable,
+    );
     TableIterator::new(
         reports
             .into_iter()

@@ -25,9 +25,33 @@ errors! {
     option_of_log(table: &str, name: &str, log_literal: &str, known: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "{table} has no option \"{name}\", which belongs to its audit log; its options are {known}",
         "Pass {log_literal}, which is the table's audit log.";
-    recorded_log(table: &str, table_literal: &str, log: &str) ERRCODE_WARNING,
-        "table {table} is recorded in {log}, and is now an audit log itself, which refuses UPDATE and DELETE",
-        "If you meant to pass its log {log}, undo this call with community_core.drop_audit_log({table_literal}).";
+    recorded_log(table: &str, log: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "table {table} cannot be an audit log, because its changes are recorded in {log}",
+        "SELECT community_core.stop_audit_changes({table}) /* Only if this table is to become append-only. Otherwise pass its log. */" quoting table;
+    accounts_not_erased(log: &str, role: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
+        "a deleted account would not be erased from audit log {log}, because role {role} has no TRIGGER privilege on auth.users",
+        "GRANT USAGE ON SCHEMA auth TO {role}; GRANT TRIGGER ON auth.users TO {role} /* Run this as their owner, and repeat the call. */";
+    unsealed_entries(log: &str, count: i64) ERRCODE_WARNING,
+        "{count} entries of audit log {log} have no seal",
+        "After you have reviewed them with community_core.verify_audit, call community_core.seal_audit({log})." quoting log;
+    unsealed_shape(log: &str, reason: &str) ERRCODE_WARNING,
+        "the shape of audit log {log} is not sealed: {reason}",
+        "Correct that cause, and call community_core.seal_audit_shape({log})." quoting log;
+    was_pruned(log: &str, seals: i64) ERRCODE_SUCCESSFUL_COMPLETION,
+        "audit log {log} was pruned: its {seals} oldest seals have no entries",
+        "To verify those entries, use an export from before the pruning.";
+    checkpoint_failed(log: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot create a checkpoint of audit log {log}: {reason}",
+        "SELECT community_core.create_audit_log({log}) /* This repairs the log. Until then, pass each other log by name. */" quoting log;
+    chain_after_checkpoint(chain: &str) ERRCODE_WARNING,
+        "the checkpoint has no line about chain \"{chain}\", and proves nothing about it",
+        "Pass a checkpoint that is newer than the chain's first entry.";
+    entries_kept(table: &str, count: i64) ERRCODE_WARNING,
+        "{count} log entries keep values of {table}, because they were not sealed as erasable, or may be about another row",
+        "List the remaining values with community_core.audit_feed({table})." quoting table;
+    hold_before_update(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "audit log {log} is on hold, and the extension in this database is too old to defer the erasure",
+        "Run ALTER EXTENSION community_core UPDATE first.";
     recorded_without_key(table: &str) ERRCODE_WARNING,
         "table {table} has no primary key, so audit_history and an erasure cannot find the entries of a row",
         "Add a primary key.";
@@ -186,10 +210,7 @@ errors! {
         "Ask for a time after the last gap or pruning, as a role that may select this row from {table}.";
     dropped_past(table: &str, column: &str) ERRCODE_WARNING,
         "column \"{column}\" of {table} is left out, because it was dropped or excluded later",
-        "Read its logged values with community_core.audit_row_at.";
-    unlogged_past(table: &str, column: &str) ERRCODE_WARNING,
-        "column \"{column}\" of {table} is left out, because no entry has its value at that time, and the current row cannot supply it",
-        "Ask as a role that may select this row from {table}. After a TRUNCATE or a gap, the value is lost.";
+        "Read its logged values with community_core.audit_history.";
     erased_past(table: &str, rows: i64) ERRCODE_WARNING,
         "{rows} rows of {table} are left out, because their past values were erased",
         "community_core.audit_history still lists when they were changed.";
@@ -256,9 +277,9 @@ errors! {
     null_key(table: &str, column: &str) ERRCODE_NOT_NULL_VIOLATION,
         "cannot record a row of \"{table}\" with NULL in \"{column}\", which identifies its rows until it has a primary key again",
         "Give the column a value.";
-    exclusion_ended(table: &str, column: &str) ERRCODE_WARNING,
-        "column \"{column}\" of {table} is no longer excluded: its values now reach the audit log",
-        "To keep it out, call community_core.audit_changes with it and all columns already excluded in exclude.";
+    exclusion_ended(table: &str, column: &str, call: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "this call would log column \"{column}\" of {table}, which has been excluded from the audit log",
+        "SELECT community_core.{call} /* This keeps it excluded. To log it, first list it in the log's option accepted. */";
     late_exclusion(table: &str, columns: &str) ERRCODE_WARNING,
         "older entries of {table} keep any recorded values of {columns}",
         "If these are secrets, follow \"A secret is in the log\" in docs/runbook.md.";

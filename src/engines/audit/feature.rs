@@ -15,6 +15,13 @@ use crate::attachment::trigger::TriggerDefinition;
 use crate::engines::audit::spec::AuditLog;
 use crate::error::audit as errors;
 
+impl AuditLog {
+    /// Refuses a virtual column in `chain_by`, which the triggers would read as NULL.
+    pub fn expect_stored_chain(&self, check: &mut ProblemCollector) {
+        check.expect_stored_columns(|name, _| self.chain_by.iter().any(|column| column == name));
+    }
+}
+
 impl FeatureSpec for AuditLog {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine {
@@ -59,7 +66,7 @@ impl FeatureSpec for AuditLog {
             check.refuse(errors::wrong_table(&log.name.to_string(), "inherits"));
         }
 
-        check.expect_stored_columns(|name, _| self.chain_by.iter().any(|column| column == name));
+        self.expect_stored_chain(check);
 
         let sides = self.side_tables.iter();
         let sides: Vec<_> = sides

@@ -16,6 +16,7 @@ use super::spec::{AuditLog, Privacy, Recording};
 use crate::attachment::feature::FeatureHooks;
 use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::fix::{Fix, select};
+use crate::attachment::table::Table;
 use crate::attachment::{guard, store, stored_rules};
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{self, literal_list, quote_literal};
@@ -86,15 +87,21 @@ pub fn recordings() -> Vec<Finding> {
                 "audit_changes({}, {}{})",
                 table.literal(),
                 quote_literal(&log.name()),
-                privacy.map(privacy_arguments).unwrap_or_default()
+                privacy
+                    .map(|privacy| privacy_arguments(&table, privacy))
+                    .unwrap_or_default()
             );
 
             // That call fills each log column that the table has too, such as `tenant_id`, and a
             // policy on the log may then show the entries to tenants. If the lost triggers did not
-            // fill one, restore their mapping from `community_state.rule` instead.
+            // fill one, restore their mapping from `community_state.rule` instead. Do the same if
+            // only that has their exclusions.
             let call = stored_rules::definitions::<Recording>(&table.name)
                 .first()
-                .filter(|lost| !unfilled_columns(&table, lost, &lost.exclude).is_empty())
+                .filter(|lost| {
+                    privacy.is_none() && !lost.exclude.is_empty()
+                        || !unfilled_columns(&table, lost, &lost.exclude).is_empty()
+                })
                 .and_then(|lost| lost.create_call(&table))
                 .unwrap_or(call);
             findings.push(Finding::warning(&table.name, detail).with_fixes([
@@ -115,8 +122,12 @@ pub fn was_ended(log: &str) -> bool {
     table.is_some_and(|table| create::dropped_definition(&catalog::open(table)).is_some())
 }
 
-fn privacy_arguments(privacy: &Privacy) -> String {
-    let names = literal_list(&privacy.exclude);
+fn privacy_arguments(table: &Table, privacy: &Privacy) -> String {
+    let returned = privacy
+        .absent
+        .iter()
+        .filter(|name| table.column(name).is_some());
+    let names = literal_list(privacy.exclude.iter().chain(returned));
     let exclude = (!names.is_empty()).then(|| format!(", exclude => ARRAY[{names}]"));
     let erasable = privacy.erasable.then_some(", erasable => true");
     exclude.unwrap_or_default() + erasable.unwrap_or_default()

@@ -129,11 +129,10 @@ fn seal_audit_shape(log: default!(Option<Regclass>, "NULL")) {
         match attempt(|| seal_shape::seal(&Log::open(table), Default::default())) {
             Ok(_) => (),
             Err(failure) if log.is_some() => failure.rethrow(),
-            Err(failure) => warning!(
-                "the shape of audit log {} is not sealed: {}",
-                log::table_name(table),
-                message(&failure)
-            ),
+            Err(failure) => {
+                error::audit::unsealed_shape(&log::table_name(table), &message(&failure))
+                    .report(PgLogLevel::WARNING)
+            }
         }
     }
 }

@@ -63,6 +63,9 @@ pub struct Recording {
     /// look secret, and a release before 0.14.0 began to log them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub accepted: Vec<String>,
+    /// The columns by which the table has been recognized as a table of settings.
+    #[serde(default, skip_serializing_if = "SettingColumns::is_empty")]
+    pub settings: SettingColumns,
     /// Whether `erase_audit_record()` can erase one row's values from the log.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub erasable: bool,
@@ -88,6 +91,10 @@ pub struct Recording {
     /// schema's unaudited tables, except skipped ones.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub covers_schema: bool,
+    /// Set only in `community_state.rule`, when the table is dropped. Auditing a later table of
+    /// that name is then no repair.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_dropped: bool,
 }
 
 /// The fields of a [`Recording`] that are saved in a note when its triggers are removed, so that
@@ -100,8 +107,15 @@ pub struct Privacy {
     pub absent: Vec<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub secrets: Vec<String>,
+    #[serde(skip_serializing_if = "SettingColumns::is_empty")]
+    pub settings: SettingColumns,
     pub leaked: Vec<String>,
     pub covers_schema: bool,
+    /// The schemas and names of the table and its partitions, if it had row-level security. After
+    /// they are dropped, only this shows that their entries are not meant for every reader of the
+    /// log.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub limited: Vec<(String, String)>,
 }
 
 impl Privacy {
@@ -109,12 +123,35 @@ impl Privacy {
         add_missing(&mut self.exclude, &other.exclude);
         add_missing(&mut self.absent, &other.absent);
         add_missing(&mut self.secrets, &other.secrets);
+        self.settings.add(&other.settings);
         add_missing(&mut self.leaked, &other.leaked);
         self.covers_schema |= other.covers_schema;
     }
 
     pub fn excludes(&self, column: &String) -> bool {
         self.exclude.contains(column) || self.absent.contains(column)
+    }
+}
+
+/// The columns of a table of settings, which `reading/settings.rs` recognizes. Both lists are empty
+/// for any other table.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct SettingColumns {
+    /// The text columns of the primary and unique keys, which name a setting.
+    pub names: Vec<String>,
+    /// The audited columns whose names end in `value`, and those that are generated from them,
+    /// without those that the log accepts.
+    pub values: Vec<String>,
+}
+
+impl SettingColumns {
+    pub fn is_empty(&self) -> bool {
+        self.names.is_empty() && self.values.is_empty()
+    }
+
+    pub fn add(&mut self, other: &SettingColumns) {
+        add_missing(&mut self.names, &other.names);
+        add_missing(&mut self.values, &other.values);
     }
 }
 
@@ -133,8 +170,10 @@ impl Recording {
             erasable: self.erasable,
             absent: self.absent.clone(),
             secrets: self.secrets.clone(),
+            settings: self.settings.clone(),
             leaked: self.leaked.clone(),
             covers_schema: self.covers_schema,
+            limited: Vec::new(),
         }
     }
 
@@ -144,6 +183,7 @@ impl Recording {
         let secrets = std::mem::take(&mut self.secrets);
         self.exclude.retain(|name| !secrets.contains(name));
         self.absent.clear();
+        self.settings.clone_from(&other.settings);
         self == *other
     }
 

@@ -11,6 +11,7 @@ ALTER TABLE p ADD pin text;
 SELECT audit_changes('p');
 INSERT INTO p VALUES (1, 'x', 'x');
 SELECT test.equal((SELECT image FROM log), '{"id": 1}');
+SELECT set_option('log', 'accepted', 'public.p.pin');
 SELECT audit_changes('p', 'log', '{"image": "new"}');
 INSERT INTO p VALUES (2, 'x', 'x');
 SELECT test.equal(image, '{"id": 2, "pin": "x"}', 'only the secret stays excluded') FROM log WHERE image ->> 'id' = '2';

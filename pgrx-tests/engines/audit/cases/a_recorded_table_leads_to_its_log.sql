@@ -10,5 +10,6 @@ SELECT test.fails(format('SELECT ' || call, '''orders'''), '55000', 'Pass ''publ
 SELECT test.fails(format('SELECT set_option(''orders'', %L, ''1'')', name), '22023', 'Pass ''public.audit_log''') FROM options('audit_log');
 \set said `psql -XAtqc "CALL community_core.cut_audit_log('orders')" 2>&1`
 SELECT test.holds(:'said' ~ 'Pass ''public.audit_log''', :'said');
-\set said `psql -XAtqc "SELECT community_core.create_audit_log('orders')" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING: .* is recorded in public.audit_log', :'said');
+\ir ../../../support/hints.sql
+CALL test.follow_hint($$SELECT create_audit_log('orders')$$, '22023');
+SELECT create_audit_log('orders');

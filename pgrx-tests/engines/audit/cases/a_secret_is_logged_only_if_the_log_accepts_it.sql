@@ -15,6 +15,7 @@ ALTER TABLE users RENAME code TO api_key;
 UPDATE users SET api_key = 'hush5';
 ALTER TABLE users RENAME password_hash TO digest;
 COMMIT;
+SELECT set_option('audit_log', 'accepted', 'public.users.name');
 SELECT audit_changes('users', 'audit_log');
 UPDATE users SET digest = 'hush6', city = 'Lima';
 SELECT test.equal(texts, NULL) FROM leaks;

@@ -24,8 +24,10 @@ CREATE TABLE patients (blood text PRIMARY KEY, diagnosis text);
 SELECT test.equal(excluded('patients'), '{diagnosis}', 'a former name, and a key is never excluded');
 
 SELECT stop_audit_changes('archive');
+SELECT set_option('public_audit.audit_log', 'accepted', 'public.archive.diagnosis');
 SELECT audit_changes('archive', 'public_audit.audit_log');
-SELECT test.equal(excluded('archive'), '{}', 'audit_changes forgets');
+SELECT set_option('public_audit.audit_log', 'accepted', NULL);
+SELECT test.equal(excluded('archive'), '{}', 'audit_changes has ended the exclusion');
 SELECT stop_audit_changes('archive');
 SELECT test.equal(excluded('archive'), '{}', 'and a restart keeps that choice');
 

@@ -30,9 +30,9 @@ mod table;
 pub mod version;
 
 use super::log::audited_tables::refuse_partition;
-use super::log::readers;
 use super::reading::entry::timestamp;
 use super::reading::image::{self, Image};
+use super::reading::scope;
 use crate::error::required;
 use crate::pg::arguments::Regclass;
 use crate::pg::limited::Short;
@@ -190,7 +190,7 @@ fn find(target: Regclass, key: &str, log: Option<Regclass>) -> AuditedRow {
     let log = log.map(Regclass::oid);
     refuse_partition(target.oid(), log);
     let reader = HistoryReader::of(target.oid(), log);
-    readers::require_visible(reader.log.table, [reader.table]);
+    scope::require_visible(reader.log.table, reader.table, &reader.timeline);
     spelling::as_in_table(AuditedRow::new(reader, key))
 }
 

@@ -198,7 +198,7 @@ impl PastRow<'_> {
             {
                 error::audit::dropped_past(&table, name).report(PgLogLevel::WARNING);
             } else if knows_names || !replay.is_whole {
-                error::audit::unlogged_past(&table, name).report(PgLogLevel::WARNING);
+                error::raise(error::audit::partial_past(&table));
             }
         }
 

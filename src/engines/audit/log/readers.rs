@@ -2,7 +2,8 @@
 //! policy limits them on the table, but they can read all entries of the log. `status()` reports
 //! them, and the history functions and the undo refuse them.
 
-use super::{accepted, access, table_name};
+use super::{accepted, access, audited_tables, table_name};
+use crate::attachment::table::Table;
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::query::{self, Snapshot};
@@ -36,13 +37,14 @@ pub fn find(log: Oid, tables: Vec<Oid>, role: Option<Oid>) -> Vec<UnlimitedReade
 }
 
 /// Returns those of `tables` whose entries must not be shown to the current user.
+/// `Oid::INVALID` stands for a dropped table that had row-level security.
 pub fn hidden_tables(log: Oid, tables: impl IntoIterator<Item = Oid>) -> Vec<Oid> {
     // Most callers own the log, or are limited on no table, and need no query.
     if access::owns(log) || catalog::is_row_security_active(log) {
         return Vec::new();
     }
     let mut limited: Vec<_> = tables.into_iter().collect();
-    limited.retain(|table| catalog::is_row_security_active(*table));
+    limited.retain(|table| *table == Oid::INVALID || catalog::is_row_security_active(*table));
     if limited.is_empty() {
         return limited;
     }
@@ -59,4 +61,19 @@ pub fn require_visible(log: Oid, tables: impl IntoIterator<Item = Oid>) {
             &table_name(log),
         ));
     }
+}
+
+/// Returns the names of a table and its partitions if it has row-level security, and otherwise
+/// none.
+pub fn limited_names(table: Oid) -> Vec<(String, String)> {
+    let sql = "SELECT true FROM pg_class WHERE oid = $1 AND relrowsecurity";
+    if !Snapshot::Latest.run(|| query::is_true(sql, &[table.into()])) {
+        return Vec::new();
+    }
+    let family = audited_tables::with_partitions(table)
+        .into_iter()
+        .filter_map(Table::of);
+    family
+        .map(|one| (one.name.schema, one.name.relation))
+        .collect()
 }

@@ -153,8 +153,9 @@ pub fn erase_records(
             // The key's last holder may be a new row, whose former keys must keep their entries.
             KeyHolders::All if matches!(choice, EntryChoice::Listed(_)) => LastRows::default(),
             KeyHolders::All => LastRows {
-                under_former_keys: LastRows::read(&logged, &ids).under_former_keys,
-                ..LastRows::default()
+                of_earlier_rows: HashSet::new(),
+                begun: HashSet::new(),
+                ..LastRows::read(&logged, &ids)
             },
             KeyHolders::Last => LastRows::read(&logged, &ids),
         };
@@ -198,7 +199,7 @@ pub fn erase_records(
         }
 
         let (erased, kept) = erase(reader, &records, is_chosen);
-        sum = (sum.0 + erased, sum.1 + kept);
+        sum = (sum.0 + erased, sum.1 + kept + last.uncertain.len() as i64);
         if !earlier.is_empty() {
             let (erased, kept) = entries::erase(&logged, &earlier);
             sum = (sum.0 + erased, sum.1 + kept);

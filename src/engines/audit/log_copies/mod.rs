@@ -41,9 +41,11 @@ use super::reading::key;
 use super::spec::{AuditLog, Recording};
 use crate::attachment::literal::{document, text_array};
 use crate::attachment::table::Table;
-use crate::attachment::{secrets, store, trigger};
+use crate::attachment::{store, trigger};
+use crate::error;
 use crate::pg::catalog::{lookup, quote_ident, quote_literal};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use std::cell::OnceCell;
 use std::rc::Rc;
@@ -157,7 +159,7 @@ impl AuditedTable {
         Table::named(&self.table.name_in_schema(&self.spec.schema, &self.spec.log))
     }
 
-    /// Returns the `audit_changes` call that starts logging an excluded column, and keeps the other
+    /// Returns the calls that start logging an excluded column, and keep the other
     /// exclusions. Returns `None` if the column is not excluded.
     pub fn call_that_records(&self, column: &String) -> Option<String> {
         let Recording {
@@ -184,13 +186,8 @@ impl AuditedTable {
             format!("exclude => {}", text_array(others))
         };
         let call = format!("audit_changes({}, {arguments})", self.table.literal());
-        if !self.spec.secrets.contains(column)
-            && !secrets::suspects(self.table.oid, &[]).contains(column)
-        {
-            return Some(call);
-        }
 
-        // A column that looks secret stays excluded unless the log accepts it.
+        // A column stays excluded unless the log accepts it.
         let item = format!("{}.{}", self.table.name, quote_ident(column));
         let acceptance = accepted::call(self.log()?.oid, &item);
         let acceptance = acceptance.strip_prefix("SELECT community_core.")?;
@@ -261,9 +258,6 @@ pub fn row_key(table: &Table) -> String {
 
 pub fn warn_of_kept(table: &Table, kept: i64) {
     if kept > 0 {
-        pgrx::warning!(
-            "{kept} log entries keep values of {}, because they were not sealed as erasable",
-            table.name
-        );
+        error::audit::entries_kept(&table.name.to_string(), kept).report(PgLogLevel::WARNING);
     }
 }

@@ -10,9 +10,9 @@ use super::timeline::Timeline;
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::audited_tables;
-use crate::engines::audit::log::note::{self, Note};
-use crate::engines::audit::log::notes;
+use crate::engines::audit::log::note::{self, Note, TableIdentity};
 use crate::engines::audit::log::{Log, table_name};
+use crate::engines::audit::log::{notes, readers};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error::{self, audit as errors};
@@ -157,6 +157,34 @@ impl LogScope {
         }
     }
 
+    /// Returns the names that dropped tables with row-level security have had, or none if the
+    /// current user may read their entries.
+    pub fn hidden_dropped_tables(&self) -> Vec<TableAlias> {
+        let log = &self.layout.log;
+        let notes = notes::of(log);
+        let mut aliases = Vec::new();
+        for (index, note) in notes.iter().enumerate() {
+            if let Some((_, privacy)) = note.event.privacy()
+                && !privacy.limited.is_empty()
+            {
+                let ended = privacy.limited.iter().map(|(schema, name)| TableAlias {
+                    table: Oid::INVALID,
+                    identity: TableIdentity {
+                        schema: schema.clone(),
+                        name: name.clone(),
+                        key: Vec::new(),
+                    },
+                    until: note.at,
+                });
+                aliases.extend(names::aliases(&notes[..index], ended.collect()));
+            }
+        }
+        if aliases.is_empty() || readers::hidden_tables(log.table, [Oid::INVALID]).is_empty() {
+            return Vec::new();
+        }
+        aliases
+    }
+
     /// Returns the table of an entry, or `None` if its table name matches none in this scope. In a
     /// log that stores no table names, an entry is attributed only if the scope has a single table.
     pub fn table_of(&self, origin: &EntryOrigin) -> Option<&ListedTable> {
@@ -164,6 +192,27 @@ impl LogScope {
         let index = table_index_of_entry(&self.tables, origin)?;
         (origin.table.is_some() || is_alone()).then(|| &*self.tables[index])
     }
+}
+
+/// Raises 42501 if the log would show the current user what the policies of `table` hide, or those
+/// of a table from which it was detached.
+pub fn require_visible(log: Oid, table: Oid, timeline: &Timeline) {
+    let mut tables = vec![table];
+    if timeline.was_partition {
+        let is_own = |alias: &TableAlias| {
+            timeline
+                .aliases
+                .iter()
+                .any(|own| own.identity.has_name_of(&alias.identity))
+        };
+        let scope = LogScope::of(log);
+        let parents = scope
+            .tables
+            .iter()
+            .filter(|one| one.aliases.iter().any(is_own));
+        tables.extend(parents.map(|one| one.oid));
+    }
+    readers::require_visible(log, tables);
 }
 
 /// Returns the existing tables that are or were audited in a log. Partitions of an audited table

@@ -3,12 +3,16 @@
 //! In `settings (name text PRIMARY KEY, value text)`, the row `api_token` has a secret in a column
 //! with a harmless name. Its `value` counts as an excluded column, whereas that of `language` is
 //! logged. An *image* is a row's logged values before or after a change.
+//!
+//! The audit triggers store the recognized columns, so that the secrets stay excluded after a
+//! migration has renamed `value` or dropped the unique key.
 
 use super::columns::ColumnHistory;
 use super::image::{self, Image};
 use crate::attachment::table::Table;
 use crate::engines::audit::log::accepted;
 use crate::engines::audit::spec::Recording;
+pub use crate::engines::audit::spec::SettingColumns;
 use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{columns, defaults, lookup};
 use crate::pg::query::{self, Snapshot};
@@ -23,26 +27,20 @@ UNION SELECT d.refobjsubid::int2 FROM pg_index i, pg_depend d
 WHERE i.indrelid = $1 AND i.indisunique AND i.indexprs IS NOT NULL
   AND (d.classid, d.objid, d.refclassid, d.refobjid) = ('pg_class'::regclass, i.indexrelid, 'pg_class'::regclass, $1)";
 
-/// Both lists are empty unless the table is a table of settings.
-#[derive(Clone, Default)]
-pub struct SettingColumns {
-    /// The text columns of the primary and unique keys, which name a setting.
-    pub names: Vec<String>,
-    /// The audited columns whose names end in `value`, and those that are generated from them,
-    /// without those that the log accepts.
-    pub values: Vec<String>,
-}
-
 pub fn is_secret_name(text: &str) -> bool {
     looks_secret(text) || looks_like_secret_text(text, &[])
 }
 
 impl SettingColumns {
     pub fn of(table: Oid, recording: &Recording, log: Oid) -> SettingColumns {
-        let is_value = |name: &str| name.to_lowercase().ends_with("value");
+        let stored = &recording.settings;
+        let is_value = |name: &String| {
+            stored.values.contains(name)
+                || name.to_lowercase().ends_with("value") && !stored.names.contains(name)
+        };
         let audited = recording.image_columns(table).into_iter();
         let mut values: Vec<_> = audited.map(|column| column.name).collect();
-        values.retain(|name| is_value(name));
+        values.retain(is_value);
         if values.is_empty() {
             return SettingColumns::default();
         }
@@ -65,7 +63,7 @@ impl SettingColumns {
             }
 
             let category = PgType::of(column.type_oid).category;
-            if in_keys.contains(&column.number)
+            if (in_keys.contains(&column.number) || stored.names.contains(&column.name))
                 && [pg_sys::TYPCATEGORY_STRING, pg_sys::TYPCATEGORY_ENUM].contains(&category)
                 && !is_value(&column.name)
                 && !column.is_virtual()

@@ -99,6 +99,8 @@ pub struct Timeline {
     /// logged now. For example, the option `record` was then switched from `changes` to `rows`.
     pub partial_until: Option<i64>,
     pub removals: Vec<Removal>,
+    /// The table was detached from an audited table, whose policies cover its earlier entries.
+    pub was_partition: bool,
     /// When the table last took the name of another audited table, as a copy does in a
     /// copy-and-swap migration. The entries of both tables before that time count as its history.
     pub swapped_at: Option<i64>,
@@ -279,6 +281,10 @@ impl Timeline {
                     }
                     let what = format!("partition {} left the table", partition.name);
                     (ChangeKind::Gap, what)
+                }
+                NoteEvent::PartitionLeft { partition, .. } if is_own(partition) => {
+                    timeline.was_partition = true;
+                    continue;
                 }
                 NoteEvent::RecordingStarted { table } if is_own(table) => {
                     (ChangeKind::Start, "the recording started".to_owned())

@@ -12,6 +12,7 @@ use crate::attachment::literal::{document, text_array};
 use crate::attachment::names::NameResolver;
 use crate::attachment::problem::{ProblemCollector, ProblemLevel, are_comparable};
 use crate::attachment::secrets::{self, NameLists};
+use crate::attachment::stored_rules::RuleKey;
 use crate::attachment::table::Table;
 use crate::attachment::trigger::TriggerDefinition;
 use crate::engines::audit::log::note::GapCause;
@@ -57,6 +58,8 @@ impl FeatureSpec for Recording {
 
         secrets::follow(names, &mut self.accepted);
         secrets::follow(names, &mut self.secrets);
+        secrets::follow(names, &mut self.settings.names);
+        secrets::follow(names, &mut self.settings.values);
         // `leaked` lists columns whose excluded values reached the log. Update their names after a
         // rename, but keep the name of a dropped column, because its values are still in the log.
         for name in &mut self.leaked {
@@ -236,7 +239,12 @@ impl FeatureHooks for Recording {
     }
 
     fn clean_up(&self, table: &Table) {
-        gap::write(table, self, GapCause::TableDropped, "the table was dropped");
+        follow::note_drop(table, self);
+        let dropped = Recording {
+            is_dropped: true,
+            ..self.clone()
+        };
+        RuleKey::of(Self::engine(), table, self).rewrite(&dropped);
     }
 
     /// Disables the triggers instead of removing them when the log is dropped with CASCADE, so that

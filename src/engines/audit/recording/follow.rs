@@ -13,10 +13,10 @@ use crate::attachment::partitions::is_empty;
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::Log;
-use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::note::{GapCause, NoteEvent, TableIdentity};
 use crate::engines::audit::log::sealing::seal;
-use crate::engines::audit::spec::Recording;
+use crate::engines::audit::log::{audited_tables, readers};
+use crate::engines::audit::spec::{Privacy, Recording};
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::catalog::lookup::{self, RelationName};
@@ -38,6 +38,7 @@ struct StateBeforeDdl {
     rewritten: Vec<String>,
     casts: Vec<UsingCast>,
     identity: TableIdentity,
+    limited: Vec<(String, String)>,
     partitions: Vec<(Oid, RelationName)>,
     /// The SQL constraint of each partition that the statement may drop or detach, after which it
     /// could no longer be read.
@@ -64,6 +65,7 @@ pub fn before(table: Oid) {
         rewritten: Vec::new(),
         casts: Vec::new(),
         identity: TableIdentity::of(&relation),
+        limited: readers::limited_names(table),
         partitions: partitions(table),
         bounds: HashMap::new(),
         types: types(&relation),
@@ -73,6 +75,25 @@ pub fn before(table: Oid) {
         all.retain(|_, earlier| earlier.message == before.message);
         all.insert(table, before);
     });
+}
+
+/// Writes the note that the table was dropped. It stores the excluded columns, and the names that
+/// [`before`] has saved of a table with row-level security.
+pub fn note_drop(table: &Table, recording: &Recording) {
+    let limited = BEFORE.with_borrow(|all| Some(all.get(&table.oid)?.limited.clone()));
+    let detail = "the table was dropped";
+    let event = NoteEvent::Gap {
+        table: gap::identity(table),
+        cause: GapCause::TableDropped,
+        detail: detail.to_owned(),
+        columns: None,
+        converted: Vec::new(),
+        privacy: Some(Privacy {
+            limited: limited.unwrap_or_default(),
+            ..recording.privacy()
+        }),
+    };
+    gap::write_note(table, recording, event, detail);
 }
 
 /// Saves the bounds of the partitions that a statement may drop or detach, by name or with their

@@ -6,12 +6,12 @@
 
 use crate::attachment::table::Table;
 use crate::engines::audit::log::Log;
-use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::note::{self, GapCause, NoteEvent, TableIdentity};
 use crate::engines::audit::log::sealing::{seal, unsealed};
+use crate::engines::audit::log::{audited_tables, readers};
 use crate::engines::audit::reading::names::{self, TableAlias};
 use crate::engines::audit::source::Source;
-use crate::engines::audit::spec::Recording;
+use crate::engines::audit::spec::{Privacy, Recording};
 use crate::error;
 use crate::pg::catalog::{self, lookup, quote_ident};
 use crate::pg::query::{self, Snapshot};
@@ -44,8 +44,8 @@ pub fn identity(table: &Table) -> TableIdentity {
     }
 }
 
-/// Writes a note on a gap. If triggers are switched off or the table is dropped, the note also
-/// stores the excluded columns, so that a later `audit_tables` excludes them again.
+/// Writes a note on a gap. If triggers are switched off, the note also stores the excluded columns,
+/// so that a later `audit_tables` excludes them again.
 pub fn write(table: &Table, recording: &Recording, cause: GapCause, detail: &str) {
     let event = NoteEvent::Gap {
         table: identity(table),
@@ -53,8 +53,10 @@ pub fn write(table: &Table, recording: &Recording, cause: GapCause, detail: &str
         detail: detail.to_owned(),
         columns: None,
         converted: Vec::new(),
-        privacy: matches!(cause, GapCause::TriggersOff | GapCause::TableDropped)
-            .then(|| recording.privacy()),
+        privacy: (cause == GapCause::TriggersOff).then(|| Privacy {
+            limited: readers::limited_names(table.oid),
+            ..recording.privacy()
+        }),
     };
     write_note(table, recording, event, detail);
 }

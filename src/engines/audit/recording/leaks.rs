@@ -9,8 +9,7 @@
 use super::{OwnRecording, exclusions};
 use crate::attachment::feature::{DerivedData, Engine, FeatureSpec};
 use crate::attachment::finding::Finding;
-use crate::attachment::fix::Fix;
-use crate::attachment::literal::text_array;
+use crate::attachment::fix::{Fix, select};
 use crate::attachment::table::Table;
 use crate::attachment::{module_script, partitions, store, trigger};
 use crate::engines::audit::log::audited_tables;
@@ -231,11 +230,17 @@ pub fn findings(recordings: &[OwnRecording], engines: &[&'static Engine]) -> Vec
         let open = leaked
             .iter()
             .filter(|name| !spec.excludes(name) && table.column(name).is_some());
-        let exclude = text_array(spec.exclude.iter().chain(open));
-        let call = format!(
-            "SELECT community_core.audit_changes({}, exclude => {exclude})",
-            table.literal()
-        );
+        let exclude: Vec<_> = spec.exclude.iter().chain(open).cloned().collect();
+        // Read the exclusions when the hint runs, because another hint may have added one by then.
+        let call = if exclude.is_empty() {
+            select(&format!("audit_changes({})", table.literal()))
+        } else {
+            format!(
+                "SELECT community_core.audit_changes({}, exclude => excluded) FROM community_core.{}",
+                table.literal(),
+                super::secrets::audit_tables_call(table, &exclude, "NULL")
+            )
+        };
         let detail = format!(
             "a copy was recorded, so entries may have excluded values: {}",
             leaked.join(", ")

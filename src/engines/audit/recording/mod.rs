@@ -18,6 +18,7 @@
 
 pub mod bounds;
 pub mod capture;
+pub mod default_log;
 pub mod description;
 pub mod entry_sql;
 pub mod exclusions;

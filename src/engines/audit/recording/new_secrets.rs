@@ -9,6 +9,7 @@ use super::secrets;
 use crate::attachment::table::Table;
 use crate::attachment::{partitions, store};
 use crate::engines::audit::log::accepted;
+use crate::engines::audit::reading::settings::SettingColumns;
 use crate::engines::audit::spec::Recording;
 use crate::error::{self, audit as errors};
 use crate::pg::catalog::lookup::{self, RelationName};
@@ -21,6 +22,7 @@ pub struct FormerSecrets {
     columns: Vec<Column>,
     /// The columns that the log accepted, and the suspects that were audited anyway.
     allowed: Vec<String>,
+    settings: SettingColumns,
 }
 
 impl FormerSecrets {
@@ -32,6 +34,7 @@ impl FormerSecrets {
             name: table.name.clone(),
             columns: columns::all(table.oid),
             allowed,
+            settings: setting_columns(table, recording),
         }
     }
 
@@ -39,11 +42,7 @@ impl FormerSecrets {
     /// if one of them is in the primary key.
     pub fn exclude_new(&self, table: &Table, recording: &mut Recording) {
         let mut allowed = secrets::accepted_by_log(table, recording);
-        for column in &self.columns {
-            if self.allowed.contains(&column.name) {
-                allowed.extend(lookup::column_name(table.oid, column.number));
-            }
-        }
+        allowed.extend(self.present_names(table, &self.allowed));
 
         // An excluded secret may have become the primary key, which entries cannot omit.
         let key = table.primary_key();
@@ -62,7 +61,8 @@ impl FormerSecrets {
         }
 
         let added = secrets::exclude_suspects(table, recording, &allowed);
-        if added.is_empty() && in_key.is_empty() {
+        let has_kept_settings = self.keep_settings(table, recording);
+        if added.is_empty() && in_key.is_empty() && !has_kept_settings {
             return;
         }
         for mut attachment in store::attachments::<Recording>(table.oid) {
@@ -72,6 +72,33 @@ impl FormerSecrets {
         for column in added {
             errors::secret_excluded(&table.name.to_string(), &column).report(PgLogLevel::NOTICE);
         }
+    }
+
+    /// Stores the columns of a table of settings in `recording` if the statement has made one of
+    /// them unrecognizable, as by renaming `value`. Returns whether it has.
+    fn keep_settings(&self, table: &Table, recording: &mut Recording) -> bool {
+        let former = SettingColumns {
+            names: self.present_names(table, &self.settings.names),
+            values: self.present_names(table, &self.settings.values),
+        };
+        let now = setting_columns(table, recording);
+        let mut both = now.clone();
+        both.add(&former);
+        if both != now {
+            recording.settings.add(&former);
+        }
+        both != now
+    }
+
+    /// Returns the current names of the columns that had the `former` ones.
+    fn present_names(&self, table: &Table, former: &[String]) -> Vec<String> {
+        let columns = self
+            .columns
+            .iter()
+            .filter(|column| former.contains(&column.name));
+        columns
+            .filter_map(|column| lookup::column_name(table.oid, column.number))
+            .collect()
     }
 
     /// The hint runs after the statement's rollback, so it uses the former names.
@@ -94,4 +121,13 @@ impl FormerSecrets {
             }
         })
     }
+}
+
+fn setting_columns(table: &Table, recording: &Recording) -> SettingColumns {
+    let log = table
+        .name_in_schema(&recording.schema, &recording.log)
+        .find();
+    log.map_or_else(SettingColumns::default, |log| {
+        SettingColumns::of(table.oid, recording, log)
+    })
 }

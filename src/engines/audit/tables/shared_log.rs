@@ -8,7 +8,8 @@ use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::log::options::{COMPACT_SEALS, OPTIONS, refusal_of_compact_seals};
 use crate::engines::audit::log::{LANES, Log, table_name};
 use crate::engines::audit::recording;
-use crate::engines::audit::recording::setup::{self, DEFAULT_LOG};
+use crate::engines::audit::recording::default_log::{self, DEFAULT_LOG};
+use crate::engines::audit::recording::setup;
 use crate::engines::audit::spec::Recording;
 use crate::error::{self, audit as errors};
 use crate::pg::catalog::{self, lookup};
@@ -99,7 +100,7 @@ pub fn create(tables: &[&Table]) -> Option<Oid> {
     let schema = with_settings(&[(c"community_core.side_schema", &log_schema)], || {
         side_tables::schema_for(table)
     });
-    let log = setup::create_default_log(&schema, table.owner);
+    let log = default_log::create(&schema, table.owner);
 
     for lanes in OPTIONS.iter().filter(|option| option.name == LANES) {
         lanes.set(log, Some("16"));

@@ -18,7 +18,8 @@ use crate::engines::audit::operation::Operation;
 use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::reading::key;
-use crate::engines::audit::reading::scope::{ListedTable, LogScope};
+use crate::engines::audit::reading::names::TableAlias;
+use crate::engines::audit::reading::scope::{self, ListedTable, LogScope};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::AuditLog;
 use crate::error::{self, audit as errors};
@@ -64,6 +65,7 @@ pub struct Feed {
     /// The tables whose entries a feed of the whole log omits, because their policies limit the
     /// caller.
     hidden: Vec<Rc<ListedTable>>,
+    hidden_dropped: Vec<TableAlias>,
     remaining_lines: usize,
     /// The next batch has the entries older than this id: at first the argument `before`, and then
     /// the last entry of the previous batch.
@@ -85,7 +87,9 @@ impl Feed {
         let scope = LogScope::of(target);
         let log = scope.layout.log.table;
         let mut hidden = Vec::new();
+        let mut hidden_dropped = Vec::new();
         if scope.is_whole_log {
+            hidden_dropped = scope.hidden_dropped_tables();
             let tables = readers::hidden_tables(log, scope.tables.iter().map(|one| one.oid));
             hidden.extend(
                 scope
@@ -95,7 +99,7 @@ impl Feed {
                     .cloned(),
             );
         } else {
-            readers::require_visible(log, [target]);
+            scope::require_visible(log, target, scope.tables[0].timeline());
         }
 
         let mut query = FeedQuery::new(scope.clone(), request.since);
@@ -143,6 +147,7 @@ impl Feed {
             query,
             key,
             hidden,
+            hidden_dropped,
             remaining_lines,
             before: request.before.map(str::to_owned),
             has_more: true,
@@ -188,6 +193,7 @@ impl Feed {
         let name = match table {
             Some(table) => Some(table.name.clone()),
             None if !scope.is_whole_log => return Vec::new(),
+            None if origin.among(&self.hidden_dropped).is_some() => return Vec::new(),
             None => origin
                 .table
                 .as_ref()

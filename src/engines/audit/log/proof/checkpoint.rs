@@ -21,7 +21,7 @@ use crate::engines::audit::log::{Log, find, table_name};
 use crate::error;
 use crate::pg::query::Snapshot;
 use crate::pg::transaction;
-use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, message};
+use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked};
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use serde::{Deserialize, Serialize};
@@ -122,9 +122,7 @@ impl Checkpoint {
                 scope.has_whole(&line.chain) && (line.chain != note::CHAIN || chain == note::CHAIN)
             })
         {
-            warning!(
-                "the checkpoint has no line about chain \"{chain}\", and proves nothing about it"
-            );
+            error::audit::chain_after_checkpoint(chain).report(PgLogLevel::WARNING);
         }
 
         own.iter()
@@ -261,17 +259,11 @@ fn remark(line: &CheckpointLine, notes: &[Note]) -> String {
     }
 }
 
-/// Returns the checkpoint lines for a log. If it cannot be read, warns and returns none.
+/// Returns the checkpoint lines for a log. Raises 55000 if the log is damaged.
 pub fn take(table: Oid) -> Vec<CheckpointLine> {
     let _snapshot = Snapshot::Active.enter();
-    let lines = attempt(|| current_lines(&Log::open(table)));
-    lines.unwrap_or_else(|failure| {
-        warning!(
-            "audit log {} is not in the checkpoint: {}",
-            table_name(table),
-            message(&failure)
-        );
-        Vec::new()
+    attempt_unless_locked(|| current_lines(&Log::open(table))).unwrap_or_else(|reason| {
+        error::raise(error::audit::checkpoint_failed(&table_name(table), &reason))
     })
 }
 

@@ -25,6 +25,7 @@ use crate::engines::audit::log::setup::protection;
 use crate::engines::audit::log::shape::LogShape;
 use crate::engines::audit::log::stored_secrets;
 use crate::engines::audit::log::{Log, statements, table_name};
+use crate::error;
 use crate::pg::catalog;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::rewrite;
@@ -156,10 +157,7 @@ fn verify_log(table: Oid, scope: impl FnOnce(&Log) -> ProofScope) -> Vec<Fault> 
             let scope = scope(&log);
             if !shape.pruning.all.is_empty() && !matches!(scope, ProofScope::Ranges(_)) {
                 let seals: i64 = shape.pruning.ends.values().sum();
-                notice!(
-                    "audit log {} was pruned: its {seals} oldest seals have no entries",
-                    log.name()
-                );
+                error::audit::was_pruned(&log.name(), seals).report(PgLogLevel::NOTICE);
             }
             faults(&log, &shape, &scope)
         })

@@ -11,8 +11,9 @@
 use super::columns::{self, ID_TYPES, check_columns};
 use super::key_sequence;
 use super::protection;
-use crate::attachment::check::refuse_citus;
+use crate::attachment::check::{self, refuse_citus};
 use crate::attachment::locks::SetupLocks;
+use crate::attachment::module_script;
 use crate::engines::audit::log::note::{self, NoteEvent};
 use crate::engines::audit::log::owner_indexes::SealIndexes;
 use crate::engines::audit::log::proof::fault::FaultKind;
@@ -57,13 +58,6 @@ pub fn create(
     let name = catalog::qualified_name(&relation);
 
     let before = Log::look_up(table).ok();
-    if let Some(log) = find::log_name_of(table)
-        && before.is_none()
-    {
-        error::audit::recorded_log(&name, &catalog::quote_literal(&name), &log)
-            .report(PgLogLevel::WARNING);
-    }
-
     side_table::follow_owner(table);
     let dropped = if before.is_none() {
         dropped_definition(&relation)
@@ -103,10 +97,7 @@ pub fn create(
         },
     };
     check(&relation, &name, &spec);
-    let is_virtual = |column: &&String| catalog::column(&relation, column).is_virtual();
-    if let Some(column) = spec.chain_by.iter().find(is_virtual) {
-        error::raise(error::attachment::virtual_column(column, &name));
-    }
+    check::require_that(table, |check| spec.expect_stored_chain(check));
 
     let log = Log::new(
         table,
@@ -118,6 +109,12 @@ pub fn create(
     drop(relation);
 
     let is_new = before.is_none() && !exists(&log.seal);
+    if is_new
+        && !module_script::is_running()
+        && let Some(other) = find::log_name_of(table)
+    {
+        error::raise(error::audit::recorded_log(&name, &other));
+    }
     for (column, reason) in columns::unerasable(&log) {
         let is_listed = |item: &String| item.split('.').next() == Some(&column) || *item == column;
         if known.map_or(is_new, |known| !known.erasable.iter().any(is_listed)) {
@@ -137,7 +134,7 @@ pub fn create(
     log.attach_side_tables();
     protection::install(&log);
     if !log.spec.erasable.is_empty() {
-        create_account_trigger(&name);
+        create_account_trigger(&name, is_new);
     }
 
     // Load the log again, because the first `Log` lacks the OIDs of side tables that were just
@@ -167,9 +164,7 @@ pub fn create(
 
     let unsealed = count_unsealed(&log) - unsealed::entries(table).len() as i64;
     if unsealed > 0 {
-        warning!(
-            "{unsealed} entries of audit log {name} have no seal. Look at them with verify_audit, then call seal_audit."
-        );
+        error::audit::unsealed_entries(&name, unsealed).report(PgLogLevel::WARNING);
     }
 }
 
@@ -237,9 +232,10 @@ WHERE c.oid = $1 AND coalesce(d.refobjid = c.oid, s.relnamespace = c.relnamespac
   AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = s.oid AND trigger_name = 'audit_protect') ORDER BY 2 DESC";
 
 /// Creates the trigger on `auth.users` that erases a deleted account from all logs, unless it
-/// exists or there is no uuid column `auth.users.id`. Only warns if the current user lacks the
-/// TRIGGER privilege.
-fn create_account_trigger(name: &str) {
+/// exists or there is no uuid column `auth.users.id`. If the current user lacks the TRIGGER
+/// privilege, a new log is refused, whereas a repair or a module's script only warns.
+fn create_account_trigger(name: &str, is_new: bool) {
+    let role = || query::values::<String>("SELECT quote_ident(current_user)", &[]).concat();
     let id = catalog::find("auth", "users").and_then(|users| catalog::columns::named(users, "id"));
     if id.is_none_or(|id| id.type_oid != pg_sys::UUIDOID) {
         return;
@@ -249,9 +245,10 @@ fn create_account_trigger(name: &str) {
             "CREATE TRIGGER audit_erase_person AFTER DELETE ON auth.users FOR EACH ROW
              EXECUTE FUNCTION community_core.audit_erase_person()",
         ),
-        Some(false) => warning!(
-            "a deleted account is not erased from audit log {name}: the role has no TRIGGER privilege on auth.users"
-        ),
+        Some(false) if is_new && !module_script::is_running() => {
+            error::raise(error::audit::accounts_not_erased(name, &role()))
+        }
+        Some(false) => error::audit::accounts_not_erased(name, &role()).report(PgLogLevel::WARNING),
         None => (),
     }
 }

@@ -48,7 +48,8 @@ pub fn add(log: &Log, subject: &str, only: Option<&BTreeSet<String>>) {
             &[log.table.into(), subject.into(), entries.into()],
         )
     };
-    state::as_owner_of(TABLE, insert).unwrap_or_else(|| refuse(log));
+    state::as_owner_of(TABLE, insert)
+        .unwrap_or_else(|| error::raise(error::audit::hold_before_update(&log.name())));
 }
 
 /// Returns the ids of the log entries whose erasure is already postponed, for the audited rows with

@@ -7,17 +7,17 @@ INSERT INTO parcels VALUES (1, 'Eastwick');
 ALTER TABLE parcels ADD weight float8 DEFAULT 0 * random();
 SELECT clock_timestamp() AS moment \gset
 GRANT SELECT ON audit_log TO authenticated;
-\set question 'SET ROLE authenticated; SELECT community_core.audit_row_at(''parcels'', ''1'', ' :'moment' ')'
-\set warning 'WARNING: +column "weight" of public.parcels is left out.*\\n\\{"id": 1, "town": "Eastwick"\\}$'
+\set question 'SELECT audit_row_at(''parcels'', ''1'', ' :'moment' ')'
 
-\set said `psql -XAtqc :'question' 2>&1`
-SELECT test.holds(:'said' ~ :'warning', :'said');
+SET ROLE authenticated;
+SELECT test.fails(:'question', '55000', 'only some columns');
+RESET ROLE;
 GRANT SELECT ON parcels TO authenticated;
-\set said `psql -XAtqc :'question' 2>&1`
-SELECT test.equal(:'said'::text, '{"id": 1, "town": "Eastwick", "weight": 0}', 'the hint ends the warning');
+SET ROLE authenticated;
+SELECT test.equal(audit_row_at('parcels', '1', :'moment'), '{"id": 1, "town": "Eastwick", "weight": 0}', 'the hint ends the refusal');
+RESET ROLE;
 TRUNCATE parcels;
-\set said `psql -XAtqc :'question' 2>&1`
-SELECT test.holds(:'said' ~ :'warning', :'said');
+SELECT test.fails(:'question', '55000', 'only some columns');
 
 -- The feed has no key for the TRUNCATE.
 SELECT test.equal(array_agg(audit_row_at('parcels', key, version_at) ->> 'town'), '{NULL,Eastwick}') FROM audit_feed('parcels');
