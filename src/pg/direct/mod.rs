@@ -5,7 +5,7 @@
 //! caches the state for writing. On top of them, [`direct_insert`] writes one audit entry,
 //! [`bulk_insert`] a benchmark's rows and [`flag_upsert`] a mutual choice. [`direct_table`] writes
 //! `<log>_seal` and `<log>_head`. It reads the latter without an MVCC snapshot, which also spares
-//! SERIALIZABLE writers their conflicts.
+//! SERIALIZABLE writers their conflicts. [`last_number`] reads the last seal of a chain.
 //!
 //! The test for audit logs is `a_write_without_sql_follows_each_change_of_its_log`.
 
@@ -14,5 +14,6 @@ pub(super) mod cached_state;
 pub mod direct_insert;
 pub mod direct_table;
 pub mod flag_upsert;
+pub mod last_number;
 pub(super) mod open_table;
 pub(super) mod plain;

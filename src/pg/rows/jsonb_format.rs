@@ -106,6 +106,11 @@ pub fn member_count(container: &[u8]) -> usize {
         .map_or(0, |header| (header & SIZE) as usize)
 }
 
+/// Checks whether an object has the key `""`, which is its first because shorter keys come first.
+pub fn has_empty_key(container: &[u8]) -> bool {
+    member_count(container) > 0 && word(container, 1).is_some_and(|entry| entry & SIZE == 0)
+}
+
 /// Returns the keys and values of an object, in the order that [`object`] takes.
 pub fn members(container: &[u8]) -> Vec<(&[u8], JsonbElement<'_>)> {
     let children = children(container, 2 * member_count(container)).unwrap_or_default();

@@ -58,10 +58,11 @@ impl StoredJsonb {
 
     /// Removes the member of an object whose key is empty.
     pub fn without_empty_key(self) -> StoredJsonb {
-        match &jsonb_format::members(&self.0)[..] {
-            [([], _), others @ ..] => StoredJsonb(jsonb_format::object(others)),
-            _ => self,
+        if !jsonb_format::has_empty_key(&self.0) {
+            return self;
         }
+        let members = jsonb_format::members(&self.0);
+        StoredJsonb(jsonb_format::object(members.get(1..).unwrap_or_default()))
     }
 
     /// # Safety

@@ -103,7 +103,7 @@ impl HistoryReader {
         let new = || Rc::new(HistoryReader::new(table, None, &[]));
         let cached = READERS.with(|readers| readers.get(table, || RefCell::new(new())));
         let known = cached.borrow().clone();
-        if Snapshot::Latest.run(|| note::last(&known.log)) != known.last_note {
+        if note::latest(&known.log) != known.last_note {
             cached.replace(Snapshot::Latest.run(new));
         }
         cached.borrow().clone()

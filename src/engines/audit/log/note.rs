@@ -11,6 +11,7 @@
 use super::Log;
 use crate::attachment::options;
 use crate::engines::audit::spec::{AuditLog, Mapping, Privacy, key_columns};
+use crate::pg::direct::last_number::last_number;
 use crate::pg::query::{self, Snapshot};
 use pgrx::PgRelation;
 use pgrx::datum::TimestampWithTimeZone;
@@ -314,6 +315,12 @@ pub fn last(log: &Log) -> i64 {
     log.owner_switch()
         .run(|| query::for_each(&log.last_note, &[], |row| last = row.value(1)));
     last
+}
+
+/// Like [`last`], but counts every commit so far. Each call of a cached reader asks for this.
+pub fn latest(log: &Log) -> i64 {
+    let direct = |seal| last_number(seal, CHAIN);
+    Snapshot::Latest.run(|| log.sides[0].and_then(direct).unwrap_or_else(|| last(log)))
 }
 
 /// Returns the notes in the `<log>_seal` table with the quoted name `seal`, the oldest first. Call

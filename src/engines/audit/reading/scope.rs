@@ -111,7 +111,7 @@ impl LogScope {
         let new = || Rc::new(LogScope::new(target));
         let cached = SCOPES.with(|scopes| scopes.get(target, || RefCell::new(new())));
         let known = cached.borrow().clone();
-        if Snapshot::Latest.run(|| note::last(&known.layout.log)) != known.last_note {
+        if note::latest(&known.layout.log) != known.last_note {
             cached.replace(Snapshot::Latest.run(new));
         }
         cached.borrow().clone()
