@@ -26,7 +26,7 @@ DECLARE
 BEGIN
     EXECUTE query;
     start := split_part(pg_read_file('/proc/self/schedstat'), ' ', 1);
-    FOR call IN 1..calls LOOP
+    FOR turn IN 1..calls LOOP
         EXECUTE query;
     END LOOP;
     RETURN (split_part(pg_read_file('/proc/self/schedstat'), ' ', 1)::numeric - start) / calls / 1e6;
