@@ -29,6 +29,7 @@ mod validation;
 mod verification;
 
 use crate::attachment::fix;
+use crate::engines::person::map::with_shared_links;
 use crate::pg::query::Snapshot;
 use crate::state::restore;
 use check::StatusRow;
@@ -36,7 +37,7 @@ use pgrx::AnyNumeric;
 use pgrx::prelude::*;
 
 fn inspect() -> Vec<StatusRow> {
-    let mut rows = check::run_all(checks::CHECKS);
+    let mut rows = with_shared_links(|| check::run_all(checks::CHECKS));
     remedy::unify(&mut rows);
     // A table of `community_state` without its primary key indicates an unfinished restore. Replace
     // all fixes then, because one could create a trigger that the dump also contains, which would

@@ -3,7 +3,11 @@
 //! `validate_rollups()`, `catch_up()` and `maintain()` all use this. Each batch stores its position
 //! in `community_state.maintenance_progress.place`, so any of them continues where another stopped.
 
+use crate::attachment::finding::Finding;
+use crate::attachment::fix::Fix;
+use crate::engines::rollup::repair::inspect;
 use crate::engines::rollup::repair::validate::{PendingRollups, ValidationStep};
+use crate::engines::rollup::spec::Rollup;
 use crate::error::{self, batch as errors, required};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog::{self, lookup, quote_literal};
@@ -29,6 +33,23 @@ const FORGET: &str = "DELETE FROM community_state.maintenance_progress WHERE tas
 pub fn task(parent: &str) -> String {
     let parent = quote_literal(parent);
     format!("CALL community_core.validate_rollups({parent})")
+}
+
+/// Returns a warning for each rollup of the current user that has not been backfilled.
+pub fn findings() -> Vec<Finding> {
+    let rollups = inspect::of_caller(None).into_iter();
+    let pending = rollups
+        .flat_map(|(_, spec)| spec.counters)
+        .filter(|rollup| rollup.pending);
+    let finding = |rollup: Rollup| {
+        let detail = "the rows from before the rollup have not been counted";
+        Finding::warning(rollup.title(), detail)
+            .with_value(1)
+            .with_fix(Fix::repair("to count them", task(&rollup.parent)))
+    };
+    let mut findings: Vec<_> = pending.map(finding).collect();
+    findings.sort_by(|one, other| one.object.cmp(&other.object));
+    findings
 }
 
 /// Runs the next batch for `parent`, or for any of the current user's parent tables if it is

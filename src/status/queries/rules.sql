@@ -9,7 +9,7 @@ WITH place AS (
 ), wanted AS (
     SELECT o.schema, o.kind, o.relation, CASE o.kind WHEN 'function' THEN split_part(o.name, '(', 1) ELSE o.name END AS name
     FROM community_state.module_object o
-    WHERE o.origin = 'module' AND o.schema IN (SELECT schema FROM place)
+    WHERE o.origin = 'module' AND o.schema = ANY (ARRAY(SELECT DISTINCT schema FROM place))
       AND o.kind IN ('table', 'view', 'column', 'trigger', 'policy', 'function', 'row security')
 ), missing AS (
     SELECT * FROM wanted WHERE strpos(relation, '.') = 0
@@ -19,7 +19,7 @@ WITH place AS (
         UNION ALL SELECT r.schema, 'column', r.name, a.attname::text FROM relation r JOIN pg_attribute a ON a.attrelid = r.oid
                   WHERE a.attnum > 0 AND NOT a.attisdropped
         UNION ALL SELECT r.schema, 'trigger', r.name, t.trigger_name::text FROM relation r JOIN @triggers@ t ON t.table_id = r.oid
-                  WHERE t.is_enabled
+                  WHERE t.is_enabled AND NOT t.is_internal
         UNION ALL SELECT r.schema, 'policy', r.name, p.polname::text FROM relation r JOIN pg_policy p ON p.polrelid = r.oid
         UNION ALL SELECT p.schema, 'function', '', f.proname::text FROM place p JOIN pg_proc f ON f.pronamespace = p.oid)
     UNION ALL

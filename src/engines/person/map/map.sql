@@ -11,7 +11,7 @@ WITH RECURSIVE declared AS (
 ), own AS MATERIALIZED (
     SELECT c.oid AS relation, o.is_private, o.columns
     FROM (SELECT schema, relation, is_private, array_agg(name) AS columns FROM community_state.module_object
-          WHERE origin = 'module' AND kind = 'column' AND schema <> 'auth' GROUP BY 1, 2, 3) o
+          WHERE kind = 'column' AND origin = 'module' AND schema <> 'auth' GROUP BY 1, 2, 3) o
     JOIN pg_namespace n ON n.nspname = (o.schema || CASE WHEN o.is_private THEN '_private' ELSE '' END)::name
     JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = o.relation::name
 ), person (relation, number, action) AS (
@@ -22,15 +22,15 @@ WITH RECURSIVE declared AS (
     SELECT k.conrelid, k.conkey[array_position(k.confkey, p.number)], k.confdeltype
     FROM person p JOIN pg_constraint k ON k.confrelid = p.relation AND p.number = ANY (k.confkey)
 ), reference AS (
-    SELECT p.relation, a.attname::text AS name, min(translate(p.action::text, 'r', 'a')) AS action
-    FROM person p JOIN pg_attribute a ON a.attrelid = p.relation AND a.attnum = p.number GROUP BY 1, 2
+    SELECT p.relation, (SELECT attname::text FROM pg_attribute WHERE (attrelid, attnum) = (p.relation, p.number)) AS name,
+           min(translate(p.action::text, 'r', 'a')) AS action
+    FROM person p GROUP BY p.relation, p.number
 ), implied AS (
-    SELECT o.relation, a.attname::text AS name, jsonb_build_object(
+    SELECT o.relation, r.name, jsonb_build_object(
         'holds', 'person', 'exported', NOT o.is_private, 'stays', false,
-        'columns', jsonb_build_object(a.attname, '["key"]'::jsonb)) AS spec
-    FROM own o JOIN pg_attribute a ON a.attrelid = o.relation AND a.attname::text = ANY (o.columns)
-    JOIN reference r ON r.relation = o.relation AND r.name = a.attname
-    WHERE (o.relation, a.attname::text) NOT IN (SELECT relation, name FROM declared)
+        'columns', jsonb_build_object(r.name, '["key"]'::jsonb)) AS spec
+    FROM reference r JOIN own o ON o.relation = r.relation AND r.name = ANY (o.columns)
+    WHERE (r.relation, r.name) NOT IN (SELECT relation, name FROM declared)
 ), hidden AS MATERIALIZED (
     -- Exclude the columns that the application added to a module's table and that the role
     -- authenticated may not read. They may be secrets.

@@ -65,7 +65,8 @@ backend_state! {
 /// Runs `work`, which must not change the schema, and lets its calls of [`shared_links`] read the
 /// map only once. `status()` would otherwise read it for each declaration.
 pub fn with_shared_links<T>(work: impl FnOnce() -> T) -> T {
-    let outer = SHARED.replace(Some(Rc::default()));
+    let outer = SHARED.with_borrow(Clone::clone);
+    SHARED.set(Some(outer.clone().unwrap_or_default()));
     let _restore = scopeguard::guard(outer, |outer| SHARED.set(outer));
     work()
 }
