@@ -18,7 +18,10 @@ use crate::pg::rows::jsonb_format::{self, JsonbElement};
 use pgrx::Uuid;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+const PSEUDONYM_PREFIX: &str = "erased ";
+const PSEUDONYM_DIGITS: usize = 32;
 
 /// How to decode a column's binary form when looking for people's ids in it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -187,10 +190,8 @@ impl Secret {
     /// digits of its commitment.
     fn pseudonym(&self) -> String {
         let person = self.person.as_deref().unwrap_or_default();
-        format!(
-            "erased {}",
-            &hex::encode(self.commit(person.as_bytes()))[..32]
-        )
+        let digits = hex::encode(self.commit(person.as_bytes()));
+        [PSEUDONYM_PREFIX, &digits[..PSEUDONYM_DIGITS]].concat()
     }
 }
 
@@ -379,7 +380,7 @@ pub fn erase(
                 .and_then(|column| Some((&columns[column], values.get_mut(column)?.as_mut()?)));
             let commitment = value.map(|(column, value)| match column.kind {
                 ValueFormat::Document(start) if inside => {
-                    *value = hide(start, value, &secret).into();
+                    *value = hide(start, value, [&secret].into_iter()).into();
                     let text = String::from_utf8_lossy(&value[start..]).into_owned();
                     changes.insert(secret.column.clone(), Some(text));
                     secret.pseudonym()
@@ -407,25 +408,51 @@ fn hide_ids<'a>(column: &PersonalColumn, value: &'a [u8], secrets: &[Secret]) ->
     let ValueFormat::Document(start) = column.kind else {
         return value.into();
     };
-    secrets
+    let mut inside = secrets
         .iter()
         .filter(|secret| secret.inside && secret.salt.is_some() && secret.column == column.name)
-        .fold(value.into(), |value, secret| {
-            hide(start, &value, secret).into()
-        })
+        .peekable();
+    match inside.peek() {
+        Some(_) => hide(start, value, inside).into(),
+        None => value.into(),
+    }
 }
 
-fn hide(start: usize, value: &[u8], secret: &Secret) -> Vec<u8> {
-    let pseudonym = secret.pseudonym();
-    // The secret is not erased yet, so a pseudonym that is already in the JSON is tampering.
+/// Replaces the uuid of each secret by its pseudonym, in time that is linear in the JSON's size.
+fn hide<'a>(start: usize, value: &[u8], secrets: impl Iterator<Item = &'a Secret>) -> Vec<u8> {
+    let mut pseudonyms = HashMap::<&str, String>::new();
+    let mut all_pseudonyms = HashSet::new();
+    for secret in secrets {
+        let pseudonym = secret.pseudonym();
+        all_pseudonyms.insert(pseudonym.clone());
+        let person = secret.person.as_deref().unwrap_or_default();
+        pseudonyms.entry(person).or_insert(pseudonym);
+    }
+
+    // The secrets are not erased yet, so a pseudonym that is already in the JSON is tampering.
     // Replace it with NUL, which no JSON text contains, so that the entry fails verification.
-    let text = String::from_utf8_lossy(&value[start..]).replace(&pseudonym, "\0");
+    let text = String::from_utf8_lossy(&value[start..]);
+    let forged = text
+        .match_indices(PSEUDONYM_PREFIX)
+        .filter_map(|(index, _)| {
+            let found = text.get(index..index + PSEUDONYM_PREFIX.len() + PSEUDONYM_DIGITS)?;
+            all_pseudonyms
+                .contains(found)
+                .then_some((index, found.len(), "\0"))
+        });
+    let uuids = ids(&text, None).filter_map(|(index, id)| {
+        let id = id.to_string();
+        Some((index, id.len(), pseudonyms.get(id.as_str())?.as_str()))
+    });
+    let mut replacements: Vec<_> = forged.chain(uuids).collect();
+    replacements.sort_unstable();
+
     let mut hidden = value[..start].to_vec();
     let mut rest = 0;
-    for (index, _) in ids(&text, None).filter(|(_, id)| secret.is_of(&id.to_string())) {
-        hidden.extend_from_slice(&text.as_bytes()[rest..index]);
-        hidden.extend_from_slice(pseudonym.as_bytes());
-        rest = index + 36;
+    for (index, length, replacement) in replacements {
+        hidden.extend_from_slice(text.as_bytes().get(rest..index).unwrap_or_default());
+        hidden.extend_from_slice(replacement.as_bytes());
+        rest = index + length;
     }
     hidden.extend_from_slice(&text.as_bytes()[rest..]);
     hidden
