@@ -20,7 +20,27 @@ SELECT test.equal(seal_scans() - :before, 1, 'scans of the seals');
 COMMIT;
 DROP FUNCTION seal_scans;
 
+-- A transaction that holds its locks gets no cache invalidation, so only the number reveals that
+-- another session has pruned the log.
+\ir ../../../support/race.sql
+SELECT community_core.set_option('public_audit.audit_log', 'keep', '1 microsecond');
+CREATE PROCEDURE read_beside_pruning() LANGUAGE plpgsql AS $$
+DECLARE
+    past text;
+BEGIN
+    UPDATE lamps SET price = 20;
+    COMMIT;
+    past := format($q$SELECT community_core.audit_table_at('lamps', %L)$q$, clock_timestamp());
+    COMMIT;
+    UPDATE lamps SET price = 10;
+    COMMIT;
+    EXECUTE past;
+    EXECUTE past;
+    PERFORM test.dblink_exec('other', $q$DO $d$ BEGIN CALL community_core.cut_audit_log('public_audit.audit_log'); END $d$ $q$);
+    PERFORM test.fails(past, '55000');
+END $$;
+CALL read_beside_pruning();
 ALTER TABLE public_audit.audit_log_seal DROP CONSTRAINT audit_log_seal_pkey;
-SELECT test.equal(logged, ARRAY['{"id": 1, "price": 10}'::jsonb]) FROM prices;
+CALL read_beside_pruning();
 ALTER TABLE public_audit.audit_log_seal ADD PRIMARY KEY (sequence, chain);
-SELECT test.equal(logged, ARRAY['{"id": 1, "price": 10}'::jsonb]) FROM prices;
+CALL read_beside_pruning();

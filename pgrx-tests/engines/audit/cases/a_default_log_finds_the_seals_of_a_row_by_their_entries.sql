@@ -53,6 +53,18 @@ SELECT test.fails($$SELECT erase_audit_record('notes', '8')$$, '40001');
 SELECT test.holds(erased > 0) FROM erase_audit_record('notes', '9');
 COMMIT;
 
+-- That check does not read the other rows' new seals. It also works after the transaction has sealed its own entries.
+BEGIN ISOLATION LEVEL REPEATABLE READ;
+SELECT count(*) FROM notes;
+SELECT test.dblink_exec('other', $$UPDATE public.notes SET body = 'late' WHERE id = 12; UPDATE public.tasks SET body = 'later'$$);
+SELECT n AS before FROM seals_read \gset
+SELECT test.holds(erased > 0) FROM erase_audit_record('notes', '13');
+SELECT test.holds(n - :before < 100, format('seals read under REPEATABLE READ: %s', n - :before)) FROM seals_read;
+UPDATE notes SET body = 'own' WHERE id = 14;
+ALTER TABLE audit_log ADD tag uuid DEFAULT gen_random_uuid();
+SELECT test.fails($$SELECT erase_audit_record('notes', '12')$$, '40001');
+ROLLBACK;
+
 -- Without the index, an erasure is slow but complete. The hint creates it again.
 DROP INDEX audit_log_seal_entry_idx;
 SELECT test.holds(n > 1000, format('seals read without the index: %s', n)) FROM erase(10, '2') AS n;

@@ -113,7 +113,10 @@ impl OwnerIndex {
     /// an owner's name can be too long for a B-tree.
     fn definition(self, form: SealIndexes) -> String {
         form.fill(match self {
-            OwnerIndex::Entries => "(entry) WITH (deduplicate_items = off) WHERE personal IS NOT NULL",
+            // Without its second condition, the search for a person could read all of this index.
+            OwnerIndex::Entries => {
+                "(entry) WITH (deduplicate_items = off) WHERE personal IS NOT NULL AND entry IS NOT NULL"
+            }
             OwnerIndex::FirstOwner => {
                 "(hashtext(personal -> 0 ->> 'person')) \
                  WHERE personal IS NOT NULL AND jsonb_typeof(personal -> 2) = 'object' IS NOT TRUE<first_is_person>"

@@ -64,7 +64,7 @@ pub fn erase(logged: &LoggedTable, id: &str, period: RangeInclusive<i64>) {
         let entries = query::values(&sql, &[entries.into(), start.into(), end.into()]);
         let chosen = ErasureSubjects::Chosen {
             records: [(actor.clone(), entries.into_iter().collect())].into(),
-            is_of_table: "false",
+            table: None,
         };
         erase_subjects(log, &chosen);
     });

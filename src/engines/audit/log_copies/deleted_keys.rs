@@ -146,7 +146,7 @@ impl LogScan<'_> {
         let is_of_table = &format!("{} = {index}", self.table_index());
         let subjects = ErasureSubjects::Chosen {
             records,
-            is_of_table,
+            table: None,
         };
         let mut seals = as_owner(logged.role, || {
             preferring_indexes(|| subjects.seals(&logged.layout.log))

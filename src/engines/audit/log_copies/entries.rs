@@ -214,7 +214,7 @@ pub fn erase(logged: &LoggedTable, rows: &BTreeMap<String, BTreeSet<String>>) ->
             .map(|(key, entries)| (personal::record(key), entries.clone()));
         let chosen = ErasureSubjects::Chosen {
             records: records.collect(),
-            is_of_table: &logged.is_own,
+            table: Some(logged.entries()),
         };
         let erased = erase_subjects(log, &chosen);
 

@@ -174,11 +174,11 @@ pub fn erase_records(
             entries.retain(|id| !unchosen.contains(id));
         }
         let only = match choice {
-            EntryChoice::Listed(ids) => Some(ids),
+            EntryChoice::Listed(ids) => Some(HashSet::<_>::from_iter(ids)),
             _ => None,
         };
         let is_chosen =
-            &|id: &String| !spared.contains(id) && only.is_none_or(|ids| ids.contains(id));
+            &|id: &String| !spared.contains(id) && only.as_ref().is_none_or(|ids| ids.contains(id));
         // An UPDATE of the key is listed under both keys, but must be counted once.
         if !earlier.is_empty() {
             let mut counted: BTreeSet<_> = records
@@ -302,14 +302,8 @@ fn erase(
             }
         }
 
-        let is_of_table = &LoggedTable::of(reader.clone()).is_own;
-        let erased = erase_subjects(
-            log,
-            &ErasureSubjects::Chosen {
-                records,
-                is_of_table,
-            },
-        );
+        let table = Some(LoggedTable::of(reader.clone()).entries());
+        let erased = erase_subjects(log, &ErasureSubjects::Chosen { records, table });
 
         let changes = rows.iter().flat_map(AuditedRow::unparsed_changes);
         let changes = changes.filter(|change| is_chosen(&change.id));

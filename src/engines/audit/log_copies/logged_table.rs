@@ -14,6 +14,7 @@ use crate::engines::audit::log::notes;
 use crate::engines::audit::log::options;
 use crate::engines::audit::log::personal::ValueFormat;
 use crate::engines::audit::log::removal::queue::postponed;
+use crate::engines::audit::log::removal::subjects::TableEntries;
 use crate::engines::audit::log::{KeyType, Log};
 use crate::engines::audit::reading::layout::{EntryLayout, of_log};
 use crate::engines::audit::reading::names::TableAlias;
@@ -116,6 +117,20 @@ impl LoggedTable {
 
     pub fn of(reader: Rc<HistoryReader>) -> LoggedTable {
         LoggedTable::new(reader.layout.clone(), KnownBy::Recording(reader), NOW)
+    }
+
+    /// Returns the SQL with which an erasure looks for entries that its snapshot lacks.
+    pub(super) fn entries(&self) -> TableEntries {
+        let select = self.layout.sql(
+            "SELECT <entry_id>::text, k.key FROM ONLY <log> l, LATERAL (VALUES (<key>), (<old_key>)) k (key)",
+        );
+        let [has_key, had_key] = [Source::Key, Source::OldKey].map(|key| self.layout.is_among(key));
+        let is_own = self.is_own.clone();
+        // IS TRUE keeps the planner from searching an index by the table's name alone.
+        let by_keys = format!(
+            "{select} WHERE ({has_key} OR {had_key}) AND ({is_own}) IS TRUE AND k.key = ANY ($1)"
+        );
+        TableEntries { is_own, by_keys }
     }
 
     pub(super) fn by_name(table: &Table, spec: &Recording) -> Option<LoggedTable> {

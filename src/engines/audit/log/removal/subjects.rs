@@ -7,8 +7,7 @@
 
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::owner_indexes::OwnerSearch;
-use crate::engines::audit::log::personal::Secret;
-use crate::engines::audit::log::proof::scope::{self, ProofScope, Range};
+use crate::engines::audit::log::personal::{self, Secret};
 use crate::pg::limited::MemoryGrowth;
 use crate::pg::query::{self, Query, Snapshot};
 use pgrx::datum::DatumWithOid;
@@ -19,15 +18,6 @@ const FLUSH_PENDING_LIST: &str = "
 SELECT gin_clean_pending_list(i.indexrelid)
 FROM pg_index i JOIN pg_class x ON x.oid = i.indexrelid JOIN pg_am m ON m.oid = x.relam
 WHERE i.indrelid = $1 AND i.indisvalid AND m.amname = 'gin' AND i.indexprs IS NOT NULL";
-
-/// Finds the seals that list one of the subjects $4 in the chains $1, after the sequence numbers $2
-/// and up to $3.
-const OF_RANGES: &str = "
-SELECT s.chain, s.sequence, s.entry::text, k.subject
-FROM unnest($1, $2, $3) AS r (chain, after, until),
-     LATERAL (SELECT * FROM <seal> WHERE chain = r.chain AND sequence > r.after AND sequence <= r.until OFFSET 0) s,
-     jsonb_array_elements_text(jsonb_path_query_array(s.personal, '$[*].person')) k (subject)
-WHERE k.subject = ANY ($4)";
 
 /// Each GIN lookup reads the index's whole pending list. For more subjects than this, it is cheaper
 /// to flush the list first.
@@ -40,9 +30,17 @@ pub enum ErasureSubjects<'a> {
     /// is ambiguous: `record:12` can be a row of `orders` or of `users`.
     Chosen {
         records: BTreeMap<String, BTreeSet<String>>,
-        /// An SQL condition that is true if log entry `l` is about the table whose rows are erased.
-        is_of_table: &'a str,
+        /// `None` if entries that are newer than the transaction's snapshot do not matter.
+        table: Option<TableEntries>,
     },
+}
+
+/// SQL that finds the entries about the table whose rows are erased.
+pub struct TableEntries {
+    /// A condition on the log entry `l`.
+    pub is_own: String,
+    /// A query for the entries of the rows with the keys $1. It returns each entry's id and key.
+    pub by_keys: String,
 }
 
 /// A seal that lists a subject. The field order matters: erasures lock seals in this sort order, as
@@ -109,45 +107,50 @@ impl ErasureSubjects<'_> {
     /// Checks whether an entry about a subject was committed after the transaction's snapshot, so
     /// that the erasure would miss it. `visible` has the seals that were found under that snapshot.
     pub fn has_newer_entry(&self, log: &Log, visible: &BTreeSet<FoundSeal>) -> bool {
-        let ErasureSubjects::Chosen { is_of_table, .. } = self else {
-            return !Snapshot::Latest.run(|| self.seals(log)).is_subset(visible);
+        let latest = || Snapshot::Latest.run(|| self.seals(log));
+        let table = match self {
+            ErasureSubjects::Everywhere(_) => return !latest().is_subset(visible),
+            ErasureSubjects::Chosen { table: None, .. } => return false,
+            ErasureSubjects::Chosen {
+                table: Some(table), ..
+            } => table,
         };
 
-        let latest = if OwnerSearch::of(log).of_entries.is_some() {
-            self.seals_after_snapshot(log)
-        } else {
-            Snapshot::Latest.run(|| self.seals(log))
-        };
+        // This log finds seals only by their entries, so first look for all entries of the rows.
+        if OwnerSearch::of(log).of_entries.is_some() {
+            let all = Snapshot::Latest.run(|| self.with_all_entries(table));
+            return !Snapshot::Latest
+                .run(|| all.seals(log))
+                .is_subset(&all.seals(log));
+        }
+
+        let latest = latest();
         let newer: Vec<_> = latest
             .difference(visible)
             .map(|seal| seal.entry.as_str())
             .collect();
         let entries = log.sql("SELECT true FROM ONLY <log> l WHERE <key> = ANY ($1::<key_type>[])");
-        let sql = format!("{entries} AND {is_of_table} LIMIT 1");
+        let sql = format!("{entries} AND {} LIMIT 1", table.is_own);
         Snapshot::Latest.run(|| query::is_true(&sql, &[newer.into()]))
     }
 
-    /// Returns the subjects' seals that the transaction's snapshot lacks. The ids of their entries
-    /// are unknown, so this reads the new end of each hash chain.
-    fn seals_after_snapshot(&self, log: &Log) -> BTreeSet<FoundSeal> {
-        let read_sizes = || ProofScope::Whole.ends(log);
-        let before = read_sizes();
+    /// Returns the same audited rows, each with all of its entries instead of the chosen ones.
+    fn with_all_entries(&self, table: &TableEntries) -> ErasureSubjects<'static> {
+        let prefix = personal::record("");
+        let names = self.names().into_iter();
+        let keys: Vec<_> = names
+            .filter_map(|name| name.strip_prefix(&prefix))
+            .collect();
 
-        let mut ranges = Vec::new();
-        for (chain, (until, _)) in Snapshot::Latest.run(read_sizes) {
-            let after = before.get(&chain).map_or(0, |(size, _)| *size);
-            if until > after {
-                ranges.push(Range {
-                    chain,
-                    after,
-                    until,
-                });
-            }
+        let mut records = BTreeMap::<_, BTreeSet<_>>::new();
+        query::for_each(&table.by_keys, &[keys.into()], |row| {
+            let subject = personal::record(&row.required::<String>(2));
+            records.entry(subject).or_default().insert(row.required(1));
+        });
+        ErasureSubjects::Chosen {
+            records,
+            table: None,
         }
-
-        let mut arguments = Vec::from(scope::arguments(&ranges));
-        arguments.push(self.names().into());
-        Snapshot::Latest.run(|| find(&log.sql(OF_RANGES), &arguments))
     }
 }
 

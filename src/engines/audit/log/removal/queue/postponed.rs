@@ -116,14 +116,12 @@ fn erase_all(log: &Log, postponed: Vec<(String, Option<Vec<String>>)>) {
         }
     }
 
-    // Disable the check that fails an erasure if a row has entries newer than the snapshot. The
-    // entries to erase were listed when the erasure was postponed, so newer ones do not matter.
-    let is_of_table = "false";
+    // The entries to erase were listed when the erasure was postponed, so newer ones do not matter.
     erase_subjects(
         log,
         &ErasureSubjects::Chosen {
             records,
-            is_of_table,
+            table: None,
         },
     );
 }
