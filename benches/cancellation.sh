@@ -10,7 +10,7 @@ cd "$(dirname "$0")/.."
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
-rows=${ROWS:-50000} workloads=${WORKLOADS:-audit benchmarks erasure input retention rollups undo}
+rows=${ROWS:-50000} workloads=${WORKLOADS:-audit benchmarks erasure estimates input retention rollups undo}
 trap stop_cluster EXIT
 start_cluster "$bin" autovacuum=off fsync=off 'log_line_prefix=%n ' log_error_verbosity=terse
 export PGDATABASE=postgres PGOPTIONS='-c client_min_messages=error'
@@ -45,7 +45,8 @@ for workload in $workloads; do
     script=$(sed "s/<n>/$rows/g; s/<i>/1/g" "pgrx-tests/operations/work/$workload.sql")
     sql -c 'CREATE DATABASE loaded'
     sql -d loaded -c "SET community_core.modules = 'none'" -c 'CREATE EXTENSION community_core'
-    sed -e '/^-- operations$/,${/^first: /!d}' -e 's/^first: \(.*\)/BEGIN; \1; COMMIT;/' <<<"$script" | sql -d loaded
+    sed '/^-- operations$/,$d' <<<"$script" | sql -d loaded
+    while read -r statement; do sql -d loaded -c "$statement"; done < <(sed -n 's/^first: //p' <<<"$script")
     sql -d loaded -c ANALYZE
 
     : >"$cluster/waits"
