@@ -1,4 +1,4 @@
-//! Errors of the procedures that commit between batches.
+//! Errors, warnings and notices of the procedures that commit between batches.
 
 errors! {
     cannot_commit(procedure: &str) ERRCODE_INVALID_TRANSACTION_TERMINATION,
@@ -17,4 +17,19 @@ errors! {
         "cannot run maintenance: table community_state.{table} has no primary key, so a restore is running or has failed",
         "Complete the restore, including its post-data section. \
          Only if the restore has ended and nothing else is missing, run:\n{add_keys};";
+    already_running() ERRCODE_SUCCESSFUL_COMPLETION,
+        "maintain() is running in another session, so this call does nothing",
+        "Schedule maintain() in only one place.";
+    out_of_time(tasks: usize) ERRCODE_SUCCESSFUL_COMPLETION,
+        "maintain() has reached its time limit, and leaves {tasks} tasks to its next call",
+        "Call maintain() again.";
+    unfinished_task(statement: &str, obstacle: &str) ERRCODE_SUCCESSFUL_COMPLETION,
+        "maintain() did not finish {statement}: {obstacle}",
+        "Call maintain() again.";
+    unlisted_tasks(reason: &str) ERRCODE_WARNING,
+        "maintain() leaves out some tasks: {reason}",
+        "Run SELECT community_core.doctor() to see what is overdue.";
+    failed_rows(policy: &str, table: &str, reason: &str) ERRCODE_WARNING,
+        "retention policy {policy} of {table}: {reason}",
+        "Run SELECT community_core.doctor() to see what is overdue.";
 }

@@ -83,7 +83,7 @@ impl MaintenanceRun {
         let (identity, deadline) = query::rows(clock, &[time_limit.into()], read).pop()?;
 
         if !as_state_owner(maintenance_lock::try_acquire) {
-            notice!("maintain() is running in another session, so this call does nothing");
+            error::batch::already_running().report(PgLogLevel::NOTICE);
             return None;
         }
         limit_waits(deadline);
@@ -114,10 +114,7 @@ impl MaintenanceRun {
             if queued.is_started {
                 queued.record(Some(queued.obstacle_at_end()));
             }
-            let tasks = self.queue.len() + 1;
-            notice!(
-                "maintain() has reached its time limit, and leaves {tasks} tasks to its next call"
-            );
+            error::batch::out_of_time(self.queue.len() + 1).report(PgLogLevel::NOTICE);
             maintenance_lock::release();
             return None;
         }
@@ -149,10 +146,8 @@ impl MaintenanceRun {
                         }
                         other => other,
                     }));
-                    notice!(
-                        "maintain() did not finish {statement}: {}",
-                        obstacle.stored()
-                    );
+                    error::batch::unfinished_task(statement, obstacle.stored())
+                        .report(PgLogLevel::NOTICE);
                 }
                 None => as_state_owner(|| queued.task.record_error(&message(&failure))),
             },
@@ -192,7 +187,7 @@ fn plan(deadline: Deadline) -> VecDeque<QueuedTask> {
     let mut is_complete = true;
     let tasks = as_state_owner(|| {
         Task::all(|failure| {
-            warning!("maintain() leaves out some tasks: {}", message(&failure));
+            error::batch::unlisted_tasks(&message(&failure)).report(PgLogLevel::WARNING);
             is_complete = false;
         })
     });

@@ -12,6 +12,7 @@ use crate::attachment::table::Table;
 use crate::engines::person::starts::queue::ErasureQueue;
 use crate::engines::rollup::repair::validate;
 use crate::engines::{self, audit};
+use crate::error;
 use crate::installer::adopted;
 use crate::pg::catalog::quote_literal;
 use crate::pg::owner_rights::as_state_owner;
@@ -354,7 +355,7 @@ fn apply_retention(
         .unwrap_or_default();
 
     if let (Some(failure), Some(name)) = (&failure, name) {
-        warning!("retention policy {policy} of {name}: {failure}");
+        error::batch::failed_rows(policy, &name, failure).report(PgLogLevel::WARNING);
     }
     *after = last;
     match (after, failure) {
