@@ -25,7 +25,7 @@ COMMENT ON TABLE customers IS
 COMMENT ON COLUMN customers.total_revenue IS
     'The sum of its revenue. Maintained by the counter engine.';
 COMMENT ON COLUMN customers.last_purchase_date IS
-    'The date of the customer''s latest revenue with a positive amount, at midnight UTC. Maintained by the counter engine. The service role can import a date in an INSERT.';
+    'The date of the customer''s latest revenue with a positive amount, at midnight UTC. Maintained by the counter engine. The service role can import a date in an INSERT, which only a later sale replaces.';
 COMMENT ON COLUMN customers.deleted_at IS
     'The time of the soft deletion, or NULL. Only admins see a deleted customer. Written by admins, or by delete_customer and restore_customer.';
 SELECT community_core.create_value_rules('customers',

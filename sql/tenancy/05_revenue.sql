@@ -48,7 +48,3 @@ SELECT community_core.create_rollup('@schema@.customers', 'total_revenue', 'sum(
     child_key => '{customer_id}', parent_key => '{id}');
 CREATE INDEX revenue_last_purchase_idx
     ON revenue (customer_id, (date::timestamp AT TIME ZONE 'UTC')) WHERE amount > 0;
--- Both rollups have the same key, so a sale updates its customer once, and the log gets one entry.
-SELECT community_core.create_rollup('@schema@.customers', 'last_purchase_date',
-    $$max(date::timestamp AT TIME ZONE 'UTC')$$, '@schema@.revenue',
-    child_key => '{customer_id}', parent_key => '{id}', filter => 'amount > 0', protect => false);

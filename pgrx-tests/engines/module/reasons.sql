@@ -44,4 +44,5 @@ INSERT INTO test.reasons VALUES
      '{announcements, audit_logs_head, audit_logs_seal, deleted_positions, former_identifiers, retention_log_head, retention_log_seal,
        search_words, space_guests, unused_profiles, webhook_secrets}'),
     ('internal, so no application has it', 'tenancy',
-     '{audit_logs_head, audit_logs_seal, closed_organizations, former_identifiers, retention_log_head, retention_log_seal}');
+     '{audit_logs_head, audit_logs_seal, closed_organizations, former_identifiers, imported_purchase_dates,
+       retention_log_head, retention_log_seal}');

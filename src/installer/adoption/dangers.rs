@@ -217,7 +217,7 @@ impl NewAdoption<'_> {
 
     fn recounted(&self) -> Vec<InstallFinding> {
         let recount = |key: FactKey| {
-            // Compare as text, because a rollup such as `last_purchase_date` can have any type.
+            // Compare as text, because a rollup can have any type.
             let rows = self.rows_with(&key, "::text !~ '^[0.]+$'")?;
             let detail = format!(
                 "column {} of table {} becomes a rollup, so its values in {rows} rows are replaced by a recount",
@@ -227,6 +227,8 @@ impl NewAdoption<'_> {
         };
         rollup_list::columns(self.expected)
             .into_iter()
+            // `sql/tenancy/05_sale_dates.sql` keeps these dates through the recount.
+            .filter(|key| key.name != "last_purchase_date")
             .filter_map(recount)
             .collect()
     }

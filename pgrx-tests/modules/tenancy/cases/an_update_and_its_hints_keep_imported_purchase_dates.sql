@@ -20,6 +20,10 @@ SELECT test.holds(:'said' !~ 'ERROR|no longer excluded', :'said');
 CALL community_core.catch_up();
 SELECT community_core.run_maintenance_task($$SELECT * FROM community_core.verify_counters('tenancy.customers')$$);
 SELECT test.equal(test.dates(), 1, 'dates after the update');
+BEGIN;
+INSERT INTO tenancy.revenue (organization_id, customer_id, amount, date) VALUES (test.id(900), test.id(901), 5, '2020-01-01');
+SELECT test.equal(last_purchase_date, '2024-03-05 00:00Z', 'the date after an older sale') FROM tenancy.customers WHERE id = test.id(901);
+ROLLBACK;
 SELECT test.equal(count(*), 1, 'findings that say what a recount overwrites') FROM test.hints() AS hint
 WHERE hint ~ 'may overwrite imported values of tenancy.customers.last_purchase_date.*row of tenancy.revenue can also replace';
 SELECT test.hints() \gexec

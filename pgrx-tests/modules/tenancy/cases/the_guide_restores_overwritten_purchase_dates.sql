@@ -10,6 +10,6 @@ SELECT community_core.recount_counters('customers');
 INSERT INTO revenue (organization_id, customer_id, amount, date) VALUES (test.id(1), test.id(3), 5, '2026-06-01');
 UPDATE revenue SET date = '2021-06-01' WHERE customer_id = test.id(4);
 
-\set recipe `sed -n '/^UPDATE tenancy.customers c SET last_purchase_date/,/;$/p' "$TESTS/../docs/modules/tenancy.md"`
+\set recipe `sed -n '/^UPDATE tenancy.customers c SET last_purchase_date/,/;$/p' "$TESTS/../docs/older-releases/upgrading.md"`
 :recipe
 SELECT test.equal(array_agg(extract(year FROM last_purchase_date) ORDER BY id), '{2024,2024,2026,2021}') FROM customers;
