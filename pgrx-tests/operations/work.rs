@@ -268,3 +268,8 @@ fn the_work_of_erasures_grows_no_faster_than_the_data() {
 fn the_work_of_retention_policies_grows_no_faster_than_the_data() {
     check("retention", Statistics::OfEmptyTables);
 }
+
+#[test]
+fn the_work_of_linkup_grows_no_faster_than_the_data() {
+    check("linkup", Statistics::Fresh);
+}

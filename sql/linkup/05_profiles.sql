@@ -83,8 +83,11 @@ Example:
 -- As Ada:
 SELECT valid_boundaries('{"no_thanks": ["bars"], "hard_constraints": {"smoking": false}}');$$;
 CREATE OR REPLACE FUNCTION valid_brief(document jsonb) RETURNS boolean
-LANGUAGE sql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp
-AS $$ SELECT community_core.linkup_document_fault('brief', document::text) IS NULL $$;
+LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN community_core.linkup_document_fault('brief', document::text) IS NULL;
+END;
+$$;
 COMMENT ON FUNCTION valid_brief(jsonb) IS
 $$Checks whether a document is the brief of a LinkUp.
 Arguments:

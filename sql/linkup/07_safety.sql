@@ -22,29 +22,6 @@ COMMENT ON TABLE safety_holds IS
 CREATE INDEX safety_holds_state_idx ON safety_holds (state);
 CREATE INDEX safety_holds_applied_by_admin_idx ON safety_holds (applied_by_admin);
 
--- A user has one row, so a second hold overwrites the first. It would have no effect if it kept the
--- cleared_at or the past expires_at of the first. JavaScript clients send the times back with a
--- precision of milliseconds.
-CREATE OR REPLACE FUNCTION @private@.renew_hold() RETURNS trigger
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    IF NEW.state <> OLD.state
-       OR NEW.applied_at > OLD.applied_at + interval '1 ms' AND NEW.applied_at >= least(OLD.cleared_at, OLD.expires_at)
-       OR NEW.expires_at > greatest(OLD.expires_at + interval '1 ms', now()) AND OLD.expires_at IS NOT NULL THEN
-        NEW.cleared_at := NULL;
-        IF OLD.expires_at <= now() AND NEW.expires_at BETWEEN OLD.expires_at - interval '1 ms' AND OLD.expires_at THEN
-            NEW.expires_at := NULL;
-        END IF;
-    END IF;
-    RETURN NEW;
-END;
-$$;
-COMMENT ON FUNCTION @private@.renew_hold() IS
-    'Internal. Trigger: a hold that replaces an ended one does not inherit its end.';
-CREATE OR REPLACE TRIGGER safety_holds_renew BEFORE UPDATE ON safety_holds FOR EACH ROW
-    WHEN (NEW.state <> 'none' AND (OLD.state = 'none' OR OLD.cleared_at IS NOT NULL OR OLD.expires_at <= now()))
-    EXECUTE FUNCTION @private@.renew_hold();
-
 CREATE OR REPLACE FUNCTION is_on_hold(user_id uuid, at timestamptz DEFAULT now()) RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column

@@ -106,11 +106,11 @@ BEGIN
         PERFORM FROM @schema@.users u WHERE u.id = NEW.initiator_user_id FOR KEY SHARE;
         PERFORM @schema@.require_initiator(NEW.initiator_user_id, NEW.region_id);
         -- linkups_check_brief, which fires next, refuses a malformed brief.
-        IF NEW.brief ? 'group_size' AND community_core.linkup_document_fault('brief', NEW.brief::text) IS NULL THEN
+        IF NEW.brief ? 'group_size' AND @schema@.valid_brief(NEW.brief) THEN
             fewest := NEW.brief #>> '{group_size,min}';
             most := NEW.brief #>> '{group_size,max}';
             NEW.min_size := greatest(NEW.min_size, fewest);
-            -- 6 is the column's default.
+            -- 6 is the column's default, which a trigger cannot tell from a given 6.
             NEW.max_size := CASE NEW.max_size WHEN 6 THEN coalesce(most, greatest(fewest, 6)) ELSE least(NEW.max_size, most) END;
         END IF;
     END IF;

@@ -134,6 +134,16 @@ SELECT state FROM cancel(:'walk');
 SELECT DISTINCT reminder_type FROM due_reminders(100);$$;
 GRANT EXECUTE ON FUNCTION due_reminders(int, timestamptz) TO service_role;
 
+CREATE OR REPLACE FUNCTION @private@.fail_reminders(ids uuid[]) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off
+SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+    UPDATE @schema@.linkup_reminders r SET status = 'failed' WHERE r.id = ANY (fail_reminders.ids);
+END;
+$$;
+COMMENT ON FUNCTION @private@.fail_reminders(uuid[]) IS
+    'Internal. Marks these reminders as failed. Volatile.';
+
 -- Reads the locked LinkUps by their index, because the completed ones grow without end.
 CREATE OR REPLACE FUNCTION @private@.drop_outdated_reminders(completed_id uuid, at timestamptz)
 RETURNS void
@@ -146,13 +156,11 @@ DECLARE
     outdated   CONSTANT uuid[] := ARRAY(
         SELECT r.id FROM @schema@.linkup_reminders r
         WHERE r.linkup_id = ANY (linkup_ids) AND r.status = 'pending' AND @private@.is_outdated(r.*, at) FOR NO KEY UPDATE SKIP LOCKED);
-    failing    CONSTANT text := $step$UPDATE @schema@.linkup_reminders r SET status = 'failed' WHERE r.id = ANY ($1)$step$;
 BEGIN
     IF completed_id IS NULL THEN
-        PERFORM @private@.run_step('fail outdated reminders', failing, outdated, at);
+        PERFORM @private@.run_step('fail outdated reminders', $step$SELECT @private@.fail_reminders($1)$step$, outdated, at);
     ELSE
-        -- Unlike EXECUTE, this keeps its plan.
-        UPDATE @schema@.linkup_reminders r SET status = 'failed' WHERE r.id = ANY (outdated);
+        PERFORM @private@.fail_reminders(outdated);
     END IF;
 END;
 $$;

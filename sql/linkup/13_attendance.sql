@@ -18,6 +18,12 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     participant @schema@.linkup_participants;
 BEGIN
+    -- The service confirms the no_show that the participant has given, so it is no longer only theirs.
+    IF NEW.attendance_response = 'no_show' AND @schema@.is_service() THEN
+        PERFORM FROM @schema@.linkup_participants p WHERE p.linkup_id = NEW.linkup_id AND p.user_id = NEW.user_id FOR NO KEY UPDATE;
+        UPDATE @private@.answered_no_shows a SET by_service = true FROM @schema@.linkup_participants p
+        WHERE p.id = a.participant_id AND p.linkup_id = NEW.linkup_id AND p.user_id = NEW.user_id;
+    END IF;
     SELECT p.* INTO participant FROM @schema@.linkup_participants p
     WHERE p.linkup_id = NEW.linkup_id AND p.user_id = NEW.user_id AND p.status <> NEW.attendance_response FOR NO KEY UPDATE;
     IF NOT FOUND OR participant.status = 'no_show' AND NOT EXISTS (

@@ -97,11 +97,10 @@ BEGIN
     -- All functions lock LinkUps before users.
     PERFORM FROM @schema@.linkups l
     WHERE l.state IN ('draft', 'broadcasting', 'locked')
-      AND (l.initiator_user_id = lock_for_deletion.user_id
-           OR EXISTS (SELECT FROM @schema@.linkup_invites i
-                      WHERE i.linkup_id = l.id AND i.invited_user_id = lock_for_deletion.user_id)
-           OR EXISTS (SELECT FROM @schema@.linkup_participants p
-                      WHERE p.linkup_id = l.id AND p.user_id = lock_for_deletion.user_id))
+      AND l.id = ANY (ARRAY(
+          SELECT own.id FROM @schema@.linkups own WHERE own.initiator_user_id = lock_for_deletion.user_id
+          UNION ALL SELECT i.linkup_id FROM @schema@.linkup_invites i WHERE i.invited_user_id = lock_for_deletion.user_id
+          UNION ALL SELECT p.linkup_id FROM @schema@.linkup_participants p WHERE p.user_id = lock_for_deletion.user_id))
     ORDER BY l.id FOR NO KEY UPDATE;
     -- A new invite, LinkUp or participant locks its user FOR KEY SHARE, which conflicts only with this mode.
     PERFORM FROM @schema@.users u WHERE u.id = lock_for_deletion.user_id FOR UPDATE;
@@ -117,6 +116,7 @@ DECLARE
     gone   CONSTANT text := 'deleted:' || erase_user.user_id;
     open_linkup uuid;
     known_hash  text;
+    audited     jsonb;
 BEGIN
     PERFORM @private@.lock_for_deletion(erase_user.user_id);
     SELECT u.* INTO person FROM @schema@.users u WHERE u.id = erase_user.user_id;
@@ -132,6 +132,7 @@ BEGIN
        OR EXISTS (SELECT FROM @schema@.safety_incidents i WHERE i.user_id = person.id AND i.status <> 'resolved') THEN
         known_hash := person.phone_hash;
     END IF;
+    audited := @private@.audited_rows(person.id);
     -- This comes first, because log_admin_change copies no text of a deleted user. It fires erase_copies, which needs the account.
     UPDATE @schema@.users u
     SET state = 'deleted', first_name = 'Deleted', last_name = 'User', birthday = '1900-01-01', email = NULL,
@@ -188,27 +189,13 @@ BEGIN
     WHERE m.user_id = person.id AND m.released_at IS NULL;
 
     DELETE FROM @schema@.auth_user_map m WHERE m.user_id = person.id;
+    PERFORM @private@.erase_logged_rows(audited);
     PERFORM @schema@.log_admin_action('delete_user', 'users', person.id);
     RETURN true;
 END;
 $$;
 COMMENT ON FUNCTION erase_user(uuid) IS
     'Soft-deletes a user and erases the personal data that need not be kept. Returns false if there is no such user. Volatile. For delete_user.';
-
--- This is a trigger, because a legal hold defers an erasure in a trigger, but refuses a direct call.
--- Its name sorts after those of the triggers that write to admin_audit_log.
-CREATE OR REPLACE FUNCTION @private@.erase_from_logs() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    PERFORM community_core.erase_audit_subject(NEW.id);
-    RETURN NULL;
-END;
-$$;
-COMMENT ON FUNCTION @private@.erase_from_logs() IS
-    'Trigger: erases a deleted user from the audit logs, at once or after a legal hold.';
-CREATE OR REPLACE TRIGGER users_remove_from_logs AFTER UPDATE OF phone_e164 ON users
-    FOR EACH ROW WHEN (NEW.phone_e164 = 'deleted:' || NEW.id AND OLD.phone_e164 <> NEW.phone_e164)
-    EXECUTE FUNCTION @private@.erase_from_logs();
 
 CREATE OR REPLACE FUNCTION delete_user(user_id uuid) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -244,12 +231,17 @@ BEGIN
         RAISE EXCEPTION 'cannot delete user %, whose phone hash is retained for safety', OLD.id
             USING ERRCODE = 'restrict_violation',
                   HINT = 'Delete the row after the retention policy has removed the hash, by default 12 months after delete_user.';
+    ELSIF EXISTS (SELECT FROM @schema@.linkups l WHERE l.initiator_user_id = OLD.id) THEN
+        RAISE EXCEPTION 'cannot delete user %, who has initiated LinkUps', OLD.id
+            USING ERRCODE = 'foreign_key_violation',
+                  DETAIL = 'The row is anonymous. The LinkUps hold the outcomes and contacts of their other participants.',
+                  HINT = format('If those may go too, first run DELETE FROM %s.linkups WHERE initiator_user_id = %L', $name$@schema@$name$, OLD.id);
     END IF;
     RETURN OLD;
 END;
 $$;
 COMMENT ON FUNCTION @private@.require_erased() IS
-    'Internal. Trigger: refuses (23001) to delete a user who is not erased, or whose phone hash is retained.';
+    'Internal. Trigger: refuses (23001) to delete a user who is not erased, or whose phone hash is retained, and (23503) one who has initiated a LinkUp.';
 CREATE OR REPLACE TRIGGER users_require_erased BEFORE DELETE ON users
     FOR EACH ROW EXECUTE FUNCTION @private@.require_erased();
 

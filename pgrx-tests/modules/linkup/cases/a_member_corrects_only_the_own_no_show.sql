@@ -17,6 +17,7 @@ INSERT INTO test.causes VALUES
     (test.says('no_show') || :'recorded' || test.says('attended'), 'no_show'),
     (test.says('attended') || :'recorded' || test.says('attended'), 'no_show'),
     (test.says('no_show', 'service_role') || test.says('attended'), 'no_show'),
+    (test.says('no_show') || test.says('no_show', 'service_role') || test.says('attended'), 'no_show'),
     (test.says('no_show', 'service_role') || test.says('attended', 'service_role'), 'attended'),
     (test.says('no_show') || test.says('unsure') || test.says('attended'), 'attended');
 CALL test.check_causes();

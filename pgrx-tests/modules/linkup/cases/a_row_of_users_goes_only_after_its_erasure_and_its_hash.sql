@@ -26,3 +26,11 @@ CALL test.check_causes();
 
 SELECT test.be('service_role');
 SELECT test.fails(:'remove', '23001', format($$Call linkup.delete_user\('%s'\) first$$, test.id(6)));
+
+-- User 1 has initiated a LinkUp.
+SELECT delete_user(test.id(1));
+\set unlink 'DELETE FROM linkup.linkups WHERE initiator_user_id = ''00000000-0000-4000-8000-000000000001'''
+SELECT test.fails('DELETE FROM users WHERE id = test.id(1)', '23503', :'unlink' || '$');
+:unlink;
+DELETE FROM users WHERE id = test.id(1);
+SELECT test.equal(count(*), 5, 'users') FROM users;

@@ -6,6 +6,7 @@ CREATE FUNCTION test.strike(points integer, start text) RETURNS text RETURN form
     $$INSERT INTO linkup.user_strikes (user_id, strike_type, points, window_start, window_end)
       VALUES (test.id(2), 'rude', %s, %s, now() + '1 year'); $$, points, start);
 \set first 'INSERT INTO safety_holds (user_id, state, applied_at, expires_at) VALUES (test.id(2), ''soft_hold'', now() - interval ''9 days'', now() - interval ''1 day''); '
+\set hard 'INSERT INTO safety_holds (user_id, state, applied_at, cleared_at) VALUES (test.id(2), ''hard_hold'', now() - interval ''9 days'', now()); '
 \set released :first 'SELECT release_expired_holds(); '
 \set cleared :first 'UPDATE safety_holds SET expires_at = now() + ''1 day''; UPDATE safety_holds SET cleared_at = now(); '
 
@@ -23,6 +24,12 @@ INSERT INTO test.causes VALUES
     (:'released' || $$UPDATE safety_holds SET state = 'soft_hold'$$, 'soft_hold | -'),
     (:'first' || $$UPDATE safety_holds SET state = 'hard_hold'$$, 'hard_hold | -'),
     (:'first' || $$UPDATE safety_holds SET state = state, reason = 'late'$$, '- | -'),
+    (:'released' || $$UPDATE safety_holds SET state = 'soft_hold', cleared_at = NULL$$, '23514'),
+    (:'released' || $$UPDATE safety_holds SET state = 'soft_hold', cleared_at = NULL, expires_at = NULL$$, 'soft_hold | -'),
+    (:'released' || $$UPDATE safety_holds SET state = 'soft_hold', cleared_at = NULL, applied_at = now()$$, 'soft_hold | -'),
+    (:'hard' || $$UPDATE safety_holds SET state = 'soft_hold'$$, '- | -'),
+    (:'hard' || $$UPDATE safety_holds SET state = 'soft_hold', cleared_at = now()$$, '- | -'),
+    (:'hard' || $$UPDATE safety_holds SET state = 'soft_hold', expires_at = now() + '1 day'$$, 'soft_hold | -'),
     (:'cleared' || $$UPDATE safety_holds SET applied_at = now()$$, 'soft_hold | -'),
     (:'cleared' || $$UPDATE safety_holds SET state = state, reason = 'a mistake'$$, '- | -');
 CALL test.check_causes();
