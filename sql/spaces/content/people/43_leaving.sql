@@ -7,9 +7,10 @@ CREATE OR REPLACE FUNCTION erase_from_descriptions(person uuid, names text[], co
 RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    written record;
-    copied  uuid[] := '{}';
-    places  uuid[] := '{}';
+    written   record;
+    redaction text;
+    copied    uuid[] := '{}';
+    places    uuid[] := '{}';
 BEGIN
     FOR written IN
         SELECT DISTINCT l.entity_type, l.entity_id, c.name, l.space_id,
@@ -26,14 +27,18 @@ BEGIN
                         AND a.atttypid = CASE WHEN c.name IN ('curriculum', 'value') THEN 'jsonb'::regtype ELSE 'text' END)
         ORDER BY 1, 2, 3
     LOOP
+        redaction := format('UPDATE @schema@.%1$I t SET %2$I = community_core.%4$I(t.%2$I, $1, $2, ''shared'') %%s
+                             WHERE t.id = $3 AND t.%3$I = $4 AND t.%2$I <> community_core.%4$I(t.%2$I, $1, $2, ''shared'')',
+                            written.entity_type || 's', written.name,
+                            CASE written.entity_type WHEN 'space' THEN 'id' ELSE 'space_id' END, written.redactor);
         BEGIN
-            EXECUTE format('UPDATE @schema@.%1$I t SET %2$I = community_core.%4$I(t.%2$I, $1, $2, ''shared'')
-                            WHERE t.id = $3 AND t.%3$I = $4 AND t.%2$I <> community_core.%4$I(t.%2$I, $1, $2, ''shared'')',
-                           written.entity_type || 's', written.name,
-                           CASE written.entity_type WHEN 'space' THEN 'id' ELSE 'space_id' END, written.redactor)
-                USING names, contacts, written.entity_id, written.space_id;
+            EXECUTE format(redaction, '') USING names, contacts, written.entity_id, written.space_id;
         EXCEPTION WHEN unique_violation THEN
-            RAISE WARNING '% of % % still names a person who was erased: %', written.name, written.entity_type, written.entity_id, SQLERRM;
+            IF written.redactor <> 'redact' THEN
+                RAISE;
+            END IF;
+            -- Two redacted names can collide in a unique index of the application.
+            EXECUTE format(redaction, '|| '' '' || right(t.id::text, 8)') USING names, contacts, written.entity_id, written.space_id;
         END;
         -- Copies outlive a change of the text and the deletion of its row.
         IF written.entity_type IN ('event', 'workshop') AND written.entity_id IS NOT NULL AND written.space_id IS NOT NULL THEN

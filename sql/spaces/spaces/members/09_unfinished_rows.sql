@@ -53,6 +53,14 @@ BEGIN
             EXECUTE format('%s WHERE %s', step.statement, step.condition);
             EXECUTE resume;
         EXCEPTION WHEN integrity_constraint_violation OR object_in_use THEN
+            -- Guests read events and sessions, so adopting such a table would publish the links. The module's
+            -- objects are recorded at the end of an installation, so a repair or an update finds them.
+            IF step.source IN ('events', 'workshop_sessions') AND NOT EXISTS (
+                SELECT FROM community_state.module_object o
+                WHERE (o.schema, o.origin, o.relation) = ((parse_ident('@schema@'))[1], 'module', step.source)) THEN
+                RAISE EXCEPTION 'cannot adopt table %, because its rows would %', step.source, step.fault
+                    USING ERRCODE = SQLSTATE, DETAIL = SQLERRM, HINT = 'Remove that obstacle, and call install_module again.';
+            END IF;
             RAISE WARNING 'rows of table % %', step.source, step.fault
                 USING DETAIL = SQLERRM, HINT = 'Remove that obstacle, and call install_module again.';
         END;
