@@ -1,16 +1,35 @@
 -- The caller of a request, and the network address of its client.
 
--- Policies and SECURITY DEFINER functions call this instead of auth.uid(), because Supabase gives
--- an anonymous sign-in an id and the role authenticated. A PL/pgSQL function that runs as the caller
--- cannot name the private schema, so it relies on the policies of the tables that it reads.
-CREATE OR REPLACE FUNCTION @private@.caller_id() RETURNS uuid
-LANGUAGE plpgsql STABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
+-- An application's auth.users may lack the column deleted_at. The unqualified name then refers to the
+-- NULL of the subquery fallback, which is much cheaper than reading the row as JSON.
+CREATE OR REPLACE FUNCTION @private@.is_closed_account(person_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN CASE WHEN NOT community_core.is_anonymous_guest() THEN auth.uid() END;
+    PERFORM FROM (SELECT NULL::timestamptz AS deleted_at) AS fallback,
+        LATERAL (SELECT FROM auth.users u WHERE u.id = is_closed_account.person_id AND deleted_at IS NOT NULL) AS closed;
+    RETURN FOUND;
+END;
+$$;
+COMMENT ON FUNCTION @private@.is_closed_account(uuid) IS
+    'Internal. Checks whether an account is soft-deleted. NULL gives false. Stable.';
+
+-- Policies and SECURITY DEFINER functions call this instead of auth.uid(). Supabase gives an
+-- anonymous sign-in an id and the role authenticated, and a token stays valid after its account is
+-- soft-deleted. A PL/pgSQL function that runs as the caller cannot name the private schema, so it
+-- relies on the policies of the tables that it reads.
+CREATE OR REPLACE FUNCTION @private@.caller_id() RETURNS uuid
+LANGUAGE plpgsql STABLE PARALLEL SAFE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    caller CONSTANT uuid := CASE WHEN NOT community_core.is_anonymous_guest() THEN auth.uid() END;
+BEGIN
+    -- This is is_closed_account written out, because nearly every request would pay for the call.
+    PERFORM FROM (SELECT NULL::timestamptz AS deleted_at) AS fallback,
+        LATERAL (SELECT FROM auth.users u WHERE u.id = caller AND deleted_at IS NOT NULL) AS closed;
+    RETURN CASE WHEN NOT FOUND THEN caller END;
 END;
 $$;
 COMMENT ON FUNCTION @private@.caller_id() IS
-    'Internal. Returns the id of the signed-in caller, or NULL for a guest. An anonymous sign-in is a guest unless community_core.allow_anonymous_sign_ins is on. Stable.';
+    'Internal. Returns the id of the signed-in caller, or NULL for a guest. A soft-deleted account is a guest, and so is an anonymous sign-in unless community_core.allow_anonymous_sign_ins is on. Stable.';
 GRANT EXECUTE ON FUNCTION @private@.caller_id() TO anon, authenticated, service_role;
 
 -- Each proxy appends the address that called it, so the client can invent all entries before those

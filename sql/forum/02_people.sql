@@ -5,9 +5,9 @@ CREATE OR REPLACE FUNCTION is_staff() RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     RETURN community_core.is_service()
-        OR (@private@.caller_id() IS NOT NULL
-            AND coalesce(auth.jwt() #> '{app_metadata,staff}'
-                         @> pg_catalog.to_jsonb((pg_catalog.parse_ident($name$@schema@$name$))[1]), false));
+        OR (coalesce(auth.jwt() #> '{app_metadata,staff}'
+                     @> pg_catalog.to_jsonb((pg_catalog.parse_ident($name$@schema@$name$))[1]), false)
+            AND @private@.caller_id() IS NOT NULL);
 END;
 $$;
 COMMENT ON FUNCTION is_staff() IS
@@ -21,15 +21,15 @@ SELECT is_staff();$$;
 GRANT EXECUTE ON FUNCTION is_staff() TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION is_member() RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN (auth.uid() IS NOT NULL AND NOT community_core.is_anonymous_guest()) OR @schema@.is_staff();
+    RETURN @private@.caller_id() IS NOT NULL OR community_core.is_service();
 END;
 $$;
 COMMENT ON FUNCTION is_member() IS
 $$Checks whether the caller is signed in or is staff.
 
-Every other caller is a guest, and so is an anonymous sign-in.
+Every other caller is a guest, and so are an anonymous sign-in and a soft-deleted account.
 Errors: None.
 Example:
 -- As Ada:
@@ -57,7 +57,7 @@ BEGIN
             USING ERRCODE = 'insufficient_privilege',
                   HINT = 'Sign in: people can do this only for themselves.';
     END IF;
-    RETURN @private@.caller_id();
+    RETURN auth.uid();
 END;
 $$;
 COMMENT ON FUNCTION require_user() IS
@@ -72,8 +72,9 @@ LANGUAGE sql STABLE ROWS 1 AS $$
         LATERAL (SELECT raw_user_meta_data::pg_catalog.jsonb FROM (SELECT ($1).*) AS account) AS found (metadata)
 $$;
 COMMENT ON FUNCTION @private@.signup_metadata(anyelement) IS
-    'Internal. Returns raw_user_meta_data of a row of auth.users, or NULL if the table lacks that column. Stable. For account_names.';
-GRANT EXECUTE ON FUNCTION @private@.signup_metadata(anyelement) TO authenticated, service_role;
+    'Internal. Returns raw_user_meta_data of a row of auth.users, or NULL if the table lacks that column. Stable. For member_names.';
+-- A view calls it as the role that reads the view, which may be one of the application's own.
+GRANT EXECUTE ON FUNCTION @private@.signup_metadata(anyelement) TO authenticated, service_role, PUBLIC;
 
 -- A profile without a name or picture shows that of the sign-up. A member who has replaced it, for
 -- example by a nickname, must not reveal it by clearing the column or deleting the profile.
@@ -122,27 +123,9 @@ SELECT u.id AS user_id,
            WHERE NOT EXISTS (SELECT FROM @private@.cleared_profile_columns c
                              WHERE c.user_id = u.id AND c.column_name = 'avatar_url'))) AS avatar_url
 FROM auth.users u LEFT JOIN profiles p ON p.id = u.id
--- OFFSET 0 makes to_jsonb(u) run once for each row, instead of once for each use of metadata.
-CROSS JOIN LATERAL (SELECT to_jsonb(u) -> 'raw_user_meta_data' OFFSET 0) AS signup (metadata);
+CROSS JOIN LATERAL @private@.signup_metadata(u.*) AS signup (metadata);
 COMMENT ON VIEW member_names IS
     'Name and picture of each user: those chosen for this community, or else those of the sign-up. For the functions that embed a person.';
-
--- member_names cannot use the faster signup_metadata: a role of the application that reads that
--- view lacks EXECUTE on it.
-CREATE OR REPLACE VIEW @private@.account_names WITH (security_barrier) AS
-SELECT u.id AS user_id,
-       coalesce(p.display_name::text, (
-           SELECT community_core.signup_name(signup.metadata)
-           WHERE NOT EXISTS (SELECT FROM @private@.cleared_profile_columns c
-                             WHERE c.user_id = u.id AND c.column_name = 'display_name'))) AS display_name,
-       coalesce(p.avatar_url::text, (
-           SELECT community_core.signup_picture(signup.metadata)
-           WHERE NOT EXISTS (SELECT FROM @private@.cleared_profile_columns c
-                             WHERE c.user_id = u.id AND c.column_name = 'avatar_url'))) AS avatar_url
-FROM auth.users u LEFT JOIN profiles p ON p.id = u.id
-CROSS JOIN LATERAL @private@.signup_metadata(u.*) AS signup (metadata);
-COMMENT ON VIEW @private@.account_names IS
-    'A faster equivalent of member_names, which the view authors reads.';
 
 CREATE OR REPLACE FUNCTION change_name(display_name text, avatar_url text DEFAULT NULL)
 RETURNS SETOF member_names

@@ -3,7 +3,7 @@
 -- App roles cannot name this view, so they cannot list it. with_name can, because its body is
 -- parsed when it is created.
 CREATE OR REPLACE VIEW @private@.authors AS
-SELECT n.user_id, n.display_name, n.avatar_url FROM @private@.account_names n
+SELECT n.user_id, n.display_name, n.avatar_url FROM member_names n
 WHERE (SELECT is_member())
   -- A client can pass a made-up row with the id of any account. The statement that inserts a
   -- person's first post does not see that post, so the caller needs none.

@@ -98,30 +98,6 @@ SELECT community_core.protect_columns('organization_members',
     immutable => '{organization_id, user_id}');
 CREATE INDEX organization_members_user_id_idx ON organization_members (user_id, joined_at);
 
--- The account is read as a document, because not every auth.users has the column deleted_at.
-CREATE OR REPLACE FUNCTION @private@.is_active(user_id uuid) RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    PERFORM FROM auth.users u WHERE u.id = is_active.user_id AND to_jsonb(u.*) ->> 'deleted_at' IS NOT NULL;
-    RETURN NOT FOUND;
-END
-$$;
-COMMENT ON FUNCTION @private@.is_active(uuid) IS
-    'Internal. Checks that an account is not soft-deleted. Stable.';
-
--- A person's token can still be valid after the account is soft-deleted.
-CREATE OR REPLACE FUNCTION @private@.active_caller_id() RETURNS uuid
-LANGUAGE plpgsql STABLE PARALLEL SAFE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    caller CONSTANT uuid := @private@.caller_id();
-BEGIN
-    RETURN CASE WHEN @private@.is_active(caller) THEN caller END;
-END
-$$;
-COMMENT ON FUNCTION @private@.active_caller_id() IS
-    'Internal. Returns the id of the signed-in caller, or NULL for a guest or a soft-deleted account. Stable.';
-GRANT EXECUTE ON FUNCTION @private@.active_caller_id() TO authenticated, service_role;
-
 -- Policies call these two functions instead of reading profiles. A policy of profiles that reads
 -- profiles recurses endlessly (42P17). They return one value, not a set, so that an index on
 -- (organization_id, created_at) also gives the order. They are in PL/pgSQL, which caches plans.
@@ -131,7 +107,7 @@ LANGUAGE plpgsql STABLE PARALLEL SAFE SECURITY DEFINER SET search_path = pg_cata
 BEGIN
     RETURN (SELECT m.organization_id FROM @schema@.profiles p
             JOIN @schema@.organization_members m ON m.organization_id = p.organization_id AND m.user_id = p.id
-            WHERE p.id = (SELECT @private@.active_caller_id()));
+            WHERE p.id = (SELECT @private@.caller_id()));
 END
 $$;
 COMMENT ON FUNCTION current_organization_id() IS
@@ -146,7 +122,7 @@ LANGUAGE plpgsql STABLE PARALLEL SAFE SECURITY DEFINER SET search_path = pg_cata
 BEGIN
     RETURN (SELECT m.organization_id FROM @schema@.profiles p
             JOIN @schema@.organization_members m ON m.organization_id = p.organization_id AND m.user_id = p.id
-            WHERE p.id = (SELECT @private@.active_caller_id()) AND m.role = 'admin');
+            WHERE p.id = (SELECT @private@.caller_id()) AND m.role = 'admin');
 END
 $$;
 COMMENT ON FUNCTION administered_organization_id() IS
@@ -163,7 +139,7 @@ GRANT EXECUTE ON FUNCTION current_organization_id(), administered_organization_i
 CREATE OR REPLACE FUNCTION @private@.default_organization_id() RETURNS uuid
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    caller      CONSTANT uuid := @private@.active_caller_id();
+    caller      CONSTANT uuid := @private@.caller_id();
     memberships CONSTANT bigint := (SELECT count(*) FROM @schema@.organization_members m WHERE m.user_id = caller);
 BEGIN
     IF memberships > 1 THEN
@@ -179,14 +155,14 @@ GRANT EXECUTE ON FUNCTION @private@.default_organization_id() TO authenticated, 
 
 CREATE POLICY organization_members_select_people ON organization_members
     FOR SELECT TO authenticated
-    USING (user_id = (SELECT @private@.active_caller_id())
+    USING (user_id = (SELECT @private@.caller_id())
            OR organization_id = (SELECT current_organization_id()));
 -- People read their current organization, and the others to which they can switch.
 CREATE POLICY organizations_select_people ON organizations
     FOR SELECT TO authenticated
     USING (id = (SELECT current_organization_id())
            OR id = ANY (ARRAY(SELECT m.organization_id FROM organization_members m
-                              WHERE m.user_id = (SELECT @private@.active_caller_id()))));
+                              WHERE m.user_id = (SELECT @private@.caller_id()))));
 CREATE POLICY organizations_update_admins ON organizations
     FOR UPDATE TO authenticated
     USING (id = (SELECT administered_organization_id()))

@@ -150,7 +150,7 @@ DECLARE
 BEGIN
     -- The lock waits for an admin who is removing or demoting the caller. Otherwise follow_profile would undo that.
     SELECT o.* INTO chosen FROM @schema@.organizations o JOIN @schema@.organization_members m ON m.organization_id = o.id
-    WHERE o.id = switch_organization.organization_id AND m.user_id = (SELECT @private@.active_caller_id()) FOR NO KEY UPDATE OF m;
+    WHERE o.id = switch_organization.organization_id AND m.user_id = (SELECT @private@.caller_id()) FOR NO KEY UPDATE OF m;
     IF chosen.id IS NULL THEN
         RAISE EXCEPTION 'you belong to no organization "%"', switch_organization.organization_id
             USING ERRCODE = 'insufficient_privilege', HINT = 'Choose one of your rows of organization_members.';
@@ -178,7 +178,7 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     founded @schema@.organizations;
 BEGIN
-    IF @private@.active_caller_id() IS NULL THEN
+    IF @private@.caller_id() IS NULL THEN
         RAISE EXCEPTION 'nobody is signed in'
             USING ERRCODE = 'insufficient_privilege', HINT = 'Sign in: the person who founds it is its first admin.';
     END IF;

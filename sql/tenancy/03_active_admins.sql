@@ -4,7 +4,7 @@ CREATE OR REPLACE FUNCTION @private@.has_active_admin(organization_id uuid) RETU
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     RETURN EXISTS (SELECT FROM @schema@.organization_members m
-                   WHERE m.organization_id = has_active_admin.organization_id AND m.role = 'admin' AND @private@.is_active(m.user_id));
+                   WHERE m.organization_id = has_active_admin.organization_id AND m.role = 'admin' AND NOT @private@.is_closed_account(m.user_id));
 END
 $$;
 COMMENT ON FUNCTION @private@.has_active_admin(uuid) IS
@@ -14,7 +14,7 @@ CREATE OR REPLACE FUNCTION @private@.oldest_active_member(organization_id uuid) 
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     RETURN (SELECT m.user_id FROM @schema@.organization_members m
-            WHERE m.organization_id = oldest_active_member.organization_id AND @private@.is_active(m.user_id)
+            WHERE m.organization_id = oldest_active_member.organization_id AND NOT @private@.is_closed_account(m.user_id)
             ORDER BY m.role <> 'member', m.joined_at, m.user_id LIMIT 1);
 END
 $$;

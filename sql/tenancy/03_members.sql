@@ -88,7 +88,7 @@ BEGIN
             administered := @private@.default_organization_id();
         END IF;
         SELECT m.organization_id INTO administered FROM @schema@.organization_members m
-        WHERE m.user_id = (SELECT @private@.active_caller_id()) AND m.role = 'admin' AND m.organization_id = administered;
+        WHERE m.user_id = (SELECT @private@.caller_id()) AND m.role = 'admin' AND m.organization_id = administered;
     ELSIF administered IS NULL THEN
         joined := ARRAY(SELECT m.organization_id FROM @schema@.organization_members m WHERE m.user_id = member_id);
         IF cardinality(joined) <> 1 THEN
@@ -171,7 +171,7 @@ DECLARE
     organization uuid;
     former_role  text;
 BEGIN
-    IF member_id = @private@.active_caller_id() THEN
+    IF member_id = @private@.caller_id() THEN
         organization := coalesce(organization_id, @private@.default_organization_id());
         PERFORM FROM @schema@.organizations o WHERE o.id = organization FOR NO KEY UPDATE;
     ELSE
@@ -254,7 +254,7 @@ DECLARE
         SELECT m.user_id FROM @schema@.organization_members m
         WHERE m.organization_id = administered AND m.role = 'admin' AND m.user_id <> member_id
           AND (m.user_id = auth.uid() OR @schema@.acts_as_server()));
-    active_count CONSTANT bigint := (SELECT count(*) FROM unnest(replaced) AS admin_id WHERE @private@.is_active(admin_id));
+    active_count CONSTANT bigint := (SELECT count(*) FROM unnest(replaced) AS admin_id WHERE NOT @private@.is_closed_account(admin_id));
 BEGIN
     IF active_count > 1 THEN
         RAISE EXCEPTION 'organization "%" has % admins whose place the member could take', administered, active_count

@@ -6,7 +6,7 @@ DECLARE
     person     auth.users;
     invitation @schema@.organization_invitations;
 BEGIN
-    SELECT * INTO person FROM auth.users u WHERE u.id = (SELECT @private@.active_caller_id());
+    SELECT * INTO person FROM auth.users u WHERE u.id = (SELECT @private@.caller_id());
     -- Admins lock the organization before its invitations.
     PERFORM FROM @schema@.organizations o JOIN @schema@.organization_invitations i ON i.organization_id = o.id
     WHERE i.id = invitation_id FOR NO KEY UPDATE OF o;
@@ -70,7 +70,7 @@ BEGIN
     JOIN @schema@.organization_invitations i ON lower(i.email) = ANY (community_core.email_spellings(lower(u.email)))
     JOIN @schema@.organizations o ON o.id = i.organization_id
     LEFT JOIN @schema@.profiles p ON p.id = i.invited_by
-    WHERE u.id = (SELECT @private@.active_caller_id()) AND pg_catalog.to_jsonb(u) -> 'email_confirmed_at' IS DISTINCT FROM 'null'
+    WHERE u.id = (SELECT @private@.caller_id()) AND pg_catalog.to_jsonb(u) -> 'email_confirmed_at' IS DISTINCT FROM 'null'
       AND i.accepted_at IS NULL AND i.expires_at > pg_catalog.now()
     ORDER BY i.created_at DESC;
 END;

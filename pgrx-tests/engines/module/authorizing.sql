@@ -16,6 +16,7 @@ SELECT module, unnest(names::text[]) AS name FROM (VALUES
 ) AS listed (module, names);
 
 CREATE TABLE test.write_helpers (module, name) AS VALUES
+    ('founders', 'caller_id'), ('forum', 'caller_id'), ('linkup', 'caller_id'), ('spaces', 'caller_id'), ('tenancy', 'caller_id'),
     ('linkup', 'current_user_id'), ('tenancy', 'default_organization_id'),
     ('spaces', 'may_read_space'), ('spaces', 'may_write_in'), ('spaces', 'require_not_banned'),
     ('spaces', 'require_open_thread'), ('spaces', 'require_privilege'), ('spaces', 'require_writer');

@@ -46,4 +46,4 @@ SELECT test.fails('SELECT forum.download_resource(test.id(1))', '22023', 'email 
 SELECT test.equal(forum.download_resource(test.id(1), 'grace@example.org'), 'https://example.org/a.pdf');
 
 SELECT test.equal(string_agg(policyname, ' '), NULL, 'policies that take an anonymous sign-in for a member') FROM pg_policies
-WHERE schemaname IN ('founders', 'forum', 'tenancy') AND concat(qual, with_check) ~ 'auth\.uid';
+WHERE schemaname IN ('founders', 'forum', 'tenancy') AND concat(qual, with_check) ~ 'auth\.uid(?!\(\) AS uid\)\) AND \(NOT community_core.is_anonymous_guest)';

@@ -19,7 +19,7 @@ INSERT INTO test.deliberate VALUES
     ('spaces', 'reads only settings', '{vote_points}'),
     ('founders', 'gives ids to a policy', '{blocked_members, my_cohorts}'),
     ('tenancy', 'gives ids to a policy', '{administered_organization_id, current_organization_id}'),
-    ('tenancy_private', 'gives ids to a policy or a default', '{active_caller_id, default_organization_id}'),
+    ('tenancy_private', 'gives ids to a policy or a default', '{default_organization_id}'),
     ('linkup', 'gives ids to a policy', '{current_user_id, my_exchange_ids, my_fellows, my_linkup_ids, my_shared_linkup_ids}'),
     ('spaces_private', 'gives ids to a policy', '{cases_against_caller, known_spaces, shadow_bans, silenced_senders}'),
     ('spaces', 'gives ids to a policy',
@@ -36,6 +36,8 @@ INSERT INTO test.deliberate VALUES
      '{book_ticket, check_in, claim_report, create_space, dispute_bounty, grade_submission, invite_member, join_space, join_waitlist,
        log_staff_action, mark_all_read, mark_seen, mark_thread_read, merge_tags, release_bounty, replay_webhook_delivery, resolve_dispute,
        resolve_report, sanction, sanction_content, send_message}');
+INSERT INTO test.deliberate
+SELECT m.schema || '_private', 'gives the caller''s id to a policy', '{caller_id}' FROM community_core.modules() m WHERE m.schema <> 'auth';
 
 WITH place AS (
     SELECT n.oid, n.nspname::text AS schema, role

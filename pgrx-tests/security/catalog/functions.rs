@@ -46,6 +46,8 @@ pub mod tests {
             &[
                 // The policy of resources asks this, for guests too.
                 "forum.is_staff()",
+                // It must read `auth.users`, because a soft-deleted account is a guest.
+                "forum.is_member()",
                 // The policies of what is public in a space ask these, for guests too.
                 "spaces.is_staff()",
                 "spaces.may_see_space(uuid)",

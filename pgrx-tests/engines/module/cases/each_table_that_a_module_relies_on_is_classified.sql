@@ -13,7 +13,9 @@ SELECT test.equal(string_agg(t::text, ', '), NULL, 'needless entries') FROM (TAB
 -- A write needs EXECUTE on the SECURITY DEFINER functions that its defaults and triggers call as the writer.
 CREATE VIEW test.needed AS
 SELECT DISTINCT module, name FROM test.reached
-WHERE start = 'write' AND kind = 'function' AND runs_as_owner AND is_granted AND NOT is_used_by_owner;
+WHERE start = 'write' AND kind = 'function' AND runs_as_owner AND is_granted AND NOT is_used_by_owner
+-- The policies that an earlier part or release has left need this one.
+UNION SELECT DISTINCT module, 'caller_id' FROM test.authorizing;
 SELECT test.equal(string_agg(module || '.' || name, ', '), NULL, 'helpers that are missing or needless')
 FROM test.needed n FULL JOIN test.write_helpers h USING (module, name) WHERE n.name IS NULL OR h.name IS NULL;
 

@@ -14,4 +14,7 @@ SELECT test.equal(count(*), 0, 'stages published after the deletion') FROM bench
 SELECT test.equal(count(*), 4, 'people in the directory') FROM community_directory;
 SELECT test.be(1);
 UPDATE consent_preferences SET enabled = true;
-SELECT test.equal(bool_or(enabled), false, 'a token that outlives its account gives no consent') FROM consent_preferences;
+SELECT test.be('service_role');
+SELECT test.equal(bool_or(enabled), false, 'a token that outlives its account gives no consent') FROM consent_preferences WHERE user_id = test.id(1);
+UPDATE consent_preferences SET enabled = true WHERE user_id = test.id(1);
+SELECT test.equal(bool_or(enabled), false, 'nor does the server') FROM consent_preferences WHERE user_id = test.id(1);

@@ -45,8 +45,14 @@ SELECT test.equal(count(*), 1, 'private posts after the ban') FROM posts WHERE s
 ROLLBACK;
 
 BEGIN;
+SELECT test.be(2);
+SELECT send_message(test.id(3), 'Hello') AS message \gset
+SELECT test.be('none');
 UPDATE auth.users SET deleted_at = now() WHERE id = test.id(2);
 SELECT test.be(2), test.is_shut_out();
+SELECT test.equal(count(*), 0, 'messages and threads') FROM (SELECT FROM direct_message_messages UNION ALL SELECT FROM inbox()) AS shown;
+SELECT test.holds(NOT delete_message(:'message'), 'the own message is not deleted');
+SELECT test.equal(array_agg(id ORDER BY id), ARRAY[test.id(1), test.id(2)], 'only the profiles of authors') FROM profiles;
 SELECT test.fails($$UPDATE profiles SET display_name = 'Buy pills'$$, '42501', 'is deleted');
 SELECT set_config('request.jwt.claims', json_build_object('sub', test.id(2), 'app_metadata', '{"staff": ["spaces"]}'::json)::text, true);
 SELECT test.holds(NOT is_staff(), 'a deleted account is no staff');

@@ -33,7 +33,8 @@ CREATE UNIQUE INDEX direct_messages_pair_key
 
 CREATE POLICY direct_messages_select_party ON direct_messages
     FOR SELECT TO authenticated
-    USING (initiator_id = (SELECT auth.uid()) OR recipient_id = (SELECT auth.uid()));
+    USING (initiator_id = (SELECT @private@.caller_id())
+           OR recipient_id = (SELECT @private@.caller_id()));
 CREATE OR REPLACE TRIGGER _provide_profile
     BEFORE INSERT ON direct_messages FOR EACH ROW
     EXECUTE FUNCTION provide_profile_of_row('initiator_id');

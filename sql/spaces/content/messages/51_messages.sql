@@ -186,7 +186,7 @@ CREATE OR REPLACE FUNCTION delete_message(message_id uuid) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     UPDATE @schema@.direct_message_messages m SET status = 'deleted', deleted_at = now()
-    WHERE m.id = message_id AND m.sender_id = auth.uid() AND m.deleted_at IS NULL;
+    WHERE m.id = message_id AND m.sender_id = @private@.caller_id() AND m.deleted_at IS NULL;
     RETURN FOUND;
 END;
 $$;
@@ -211,7 +211,8 @@ BEGIN
     WITH marked AS (
         UPDATE @schema@.direct_message_messages m SET read_at = pg_catalog.now()
         FROM @schema@.direct_messages d
-        WHERE d.id = mark_thread_read.thread_id AND m.thread_id = d.id AND auth.uid() IN (d.initiator_id, d.recipient_id)
+        WHERE d.id = mark_thread_read.thread_id AND m.thread_id = d.id
+          AND (SELECT @private@.caller_id()) IN (d.initiator_id, d.recipient_id)
           AND m.sender_id <> auth.uid() AND m.sender_id NOT IN (SELECT @private@.silenced_senders())
           AND m.read_at IS NULL AND m.deleted_at IS NULL
         RETURNING 1)

@@ -46,7 +46,7 @@ GRANT EXECUTE ON FUNCTION @private@.has_readable_text(uuid) TO anon, authenticat
 CREATE POLICY profiles_select_signed_in ON profiles
     FOR SELECT TO authenticated
     USING ((SELECT @private@.caller_id()) IS NOT NULL
-           OR ((SELECT community_core.is_anonymous_guest()) AND @private@.has_readable_text(id)));
+           OR ((SELECT auth.uid()) IS NOT NULL AND @private@.has_readable_text(id)));
 CREATE POLICY profiles_insert_own ON profiles
     FOR INSERT TO authenticated
     WITH CHECK ((SELECT @private@.require_account())
@@ -63,7 +63,7 @@ BEGIN
     RETURN community_core.is_service()
         OR (coalesce(auth.jwt() #> '{app_metadata,staff}'
                      @> to_jsonb((parse_ident($name$@schema@$name$))[1]), false)
-            AND @private@.has_account());
+            AND @private@.caller_id() IS NOT NULL);
 END;
 $$;
 COMMENT ON FUNCTION is_staff() IS

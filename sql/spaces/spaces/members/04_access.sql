@@ -32,7 +32,7 @@ GRANT EXECUTE ON FUNCTION is_site_banned() TO authenticated, service_role;
 CREATE OR REPLACE FUNCTION @private@.is_shut_out() RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN NOT @private@.has_account() OR @schema@.is_site_banned();
+    RETURN @private@.caller_id() IS NULL OR @schema@.is_site_banned();
 END;
 $$;
 COMMENT ON FUNCTION @private@.is_shut_out() IS

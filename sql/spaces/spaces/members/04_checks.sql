@@ -79,7 +79,7 @@ COMMENT ON VIEW @private@.writable_spaces IS
 CREATE OR REPLACE FUNCTION may_write_in(space_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    -- This is has_account written out, because every post, comment and vote would pay for the call.
+    -- This is caller_id written out, because every post, comment and vote would pay for the call.
     PERFORM FROM @private@.writable_spaces w, (SELECT NULL::timestamptz AS deleted_at) AS fallback
     WHERE w.id = space_id AND w.profile_id = auth.uid() AND (SELECT deleted_at IS NULL FROM auth.users u WHERE u.id = w.profile_id);
     RETURN FOUND AND NOT community_core.is_anonymous_guest();
@@ -98,7 +98,7 @@ GRANT EXECUTE ON FUNCTION may_write_in(uuid) TO authenticated, service_role;
 CREATE OR REPLACE FUNCTION may_take_part(space_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN @private@.has_account() AND @schema@.may_read_space(space_id)
+    RETURN @private@.caller_id() IS NOT NULL AND @schema@.may_read_space(space_id)
         AND NOT @private@.is_banned(auth.uid(), space_id)
         AND NOT EXISTS (SELECT FROM @schema@.space_members m
                         WHERE m.profile_id = auth.uid() AND m.space_id = may_take_part.space_id AND m.status = 'banned');
