@@ -24,7 +24,7 @@ use crate::pg::catalog::{self, columns, quote_ident, quote_qualified, unpinned};
 use crate::pg::owner_rights::{as_state_owner, is_state_owner};
 use crate::pg::query;
 use crate::state::module_tables;
-use pgrx::notice;
+use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
 const WITH_PENDING_CONFIRMATION: &str = "
@@ -164,10 +164,8 @@ pub fn set_access(table: Oid, value: Option<&str>) {
 
         let pending = confirmation::pending_tables(&before, definition);
         if !pending.is_empty() {
-            notice!(
-                "module {module} withholds access from app roles until you confirm the rows of {}",
-                pending.join(", ")
-            );
+            error::module::still_unconfirmed(module, &pending.join(", "))
+                .report(PgLogLevel::NOTICE);
         }
     });
 }
@@ -275,7 +273,7 @@ fn default_access(usage: TableUsage) -> Option<Finding> {
     let table = quote_qualified(usage.schema, usage.table);
     match Access::recorded(usage.before, usage.table)? {
         Access::Given => {
-            let detail = table_access::exposure(usage, usage.before)?;
+            let detail = table_access::exposure(usage)?;
             let [close, accept] = [Access::Off, Access::On]
                 .map(|access| table_access::set_option_call(usage, access));
             Some(Finding::warning(table, detail).with_fixes([

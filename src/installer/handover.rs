@@ -68,9 +68,7 @@ pub fn hand_over() {
     for statement in query::values::<String>(include_str!("handover.sql"), &arguments) {
         query::execute_ddl(&statement);
     }
-    notice!(
-        "the modules, and their owner's other objects in their schemas, now belong to {role}, the owner of the database"
-    );
+    errors::handed_over(&role).report(PgLogLevel::NOTICE);
 }
 
 /// Finds a table of the previous owner outside the modules' schemas that shares a feature with a

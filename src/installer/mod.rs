@@ -286,9 +286,7 @@ fn install_chosen_modules() {
 
     // PostgreSQL hides notices while the extension's script runs, so send this one at the commit.
     crate::pg::transaction::before_commit(|| {
-        notice!(
-            "community_core needs a schedule: run CALL community_core.maintain() every ten minutes"
-        );
+        error::module::needs_schedule().report(PgLogLevel::NOTICE);
     });
 }
 

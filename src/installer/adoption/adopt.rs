@@ -242,7 +242,7 @@ impl AdoptionState {
                 self.lost_functions(usage).into_iter().collect()
             }
             Some(Access::Given) => {
-                let Some(exposure) = table_access::exposure(usage, &self.before) else {
+                let Some(exposure) = table_access::exposure(usage) else {
                     return Vec::new();
                 };
                 let detail = format!(
@@ -451,7 +451,7 @@ pub fn keep_access(schema: &str, tables: &[String]) {
         for policy in policies.unwrap_or_default() {
             run(&policy, &[]);
         }
-        notice!("{}", effect.unwrap_or_default());
+        error::module::kept_access(&effect.unwrap_or_default()).report(PgLogLevel::NOTICE);
     }
 }
 

@@ -128,8 +128,10 @@ const DECIDING_COLUMNS: [(&str, &str); 8] = [
 ];
 
 /// The SECURITY DEFINER functions that column defaults and triggers call with the writer's
-/// privileges. Without EXECUTE on them, the application's own writes to its tables would fail.
-const WRITE_HELPERS: [&str; 9] = [
+/// privileges. Without EXECUTE on them, the application's own writes to its tables would fail. So
+/// would the policies of a module's earlier parts without `caller_id`.
+const WRITE_HELPERS: [&str; 10] = [
+    "caller_id",
     "current_organization_id",
     "current_user_id",
     "default_organization_id",
@@ -370,7 +372,7 @@ pub fn warning(usage: TableUsage) -> Option<InstallFinding> {
 /// finding of the check `module_access`, so it also says what an open table exposes.
 pub fn finding(usage: TableUsage) -> Option<Finding> {
     let mut detail = request(usage)?;
-    match table_access::exposure(usage, usage.before) {
+    match table_access::exposure(usage) {
         Some(exposure) => detail += &format!("; {exposure}"),
         None => detail += table_access::admin_warning(usage),
     }

@@ -8,6 +8,7 @@
 use super::adopt::KEPT_ACCESS;
 use super::confirmation;
 use super::table_access::Access;
+use crate::error;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, Touched};
 use crate::installer::compare::facts::{admits_app_role, applies_to_reads};
 use crate::installer::compare::kind::ObjectKind;
@@ -107,7 +108,7 @@ fn is_recursive(policy: &FactKey, definition: &str) -> bool {
 pub fn announce(module: &str, dropped: &SchemaDescription, before: &SchemaDescription) {
     for (key, definition) in dropped.of_kind(ObjectKind::Superseded) {
         if !stays_on_closed_table(key, definition, before) {
-            notice!("module {module} replaces {} until it is removed", key.name);
+            error::module::superseded(module, &key.name).report(PgLogLevel::NOTICE);
         }
     }
 }
@@ -157,6 +158,6 @@ pub fn restore_all(schema: &str) {
 /// have dropped something that the object needs.
 fn restore(key: &FactKey, definition: &str) {
     if let Err(failure) = attempt_unless_locked(|| run(definition, &[])) {
-        warning!("{} is not restored: {failure}", key.name);
+        error::module::not_restored(&key.name, &failure).report(PgLogLevel::WARNING);
     }
 }

@@ -15,7 +15,6 @@ use super::finding::{InstallEffect, InstallFinding};
 use super::open_columns;
 use super::usage::TableUsage;
 use crate::installer::compare::describe::{FactKey, SchemaDescription};
-use crate::installer::compare::facts::Grant;
 use crate::installer::compare::kind::ObjectKind;
 use crate::pg::catalog::{self, columns, quote_ident, quote_literal, quote_qualified};
 use crate::pg::query;
@@ -139,22 +138,10 @@ pub fn private_data(usage: TableUsage) -> Option<PrivateData> {
         });
     }
 
-    had_own_row_security(usage).then(|| PrivateData {
+    usage.had_row_security().then(|| PrivateData {
         reason: "row-level security of your own".to_owned(),
         exposed: "the hidden rows".to_owned(),
     })
-}
-
-/// Checks whether the application had enabled row-level security before the adoption. A module's
-/// own table is adopted too if it was restored without `community_state`, but it has the module's
-/// policy for `service_role`.
-fn had_own_row_security(usage: TableUsage) -> bool {
-    let had = |kind, name: &str| {
-        let key = FactKey::of(kind, usage.table, name);
-        usage.before.get(&key).is_some()
-    };
-    let module_policy = format!("{}_all_service_role", usage.table);
-    had(ObjectKind::RowSecurity, "") && !had(ObjectKind::Policy, &module_policy)
 }
 
 /// Checks whether the description has the table outside `<schema>_private`. This looks for its
@@ -261,7 +248,7 @@ pub fn both_choices(usage: TableUsage) -> String {
 /// Describes what app roles can reach in a table that is open by default: the application's own
 /// columns, columns and rows that its grants or row-level security used to hide, and site-wide
 /// roles in tenancy's `profiles`. Returns `None` if there is none of these.
-pub fn exposure(usage: TableUsage, before: &SchemaDescription) -> Option<String> {
+pub fn exposure(usage: TableUsage) -> Option<String> {
     let openings = usage.openings();
     if openings.is_empty() {
         return None;
@@ -273,11 +260,7 @@ pub fn exposure(usage: TableUsage, before: &SchemaDescription) -> Option<String>
     }
 
     // Releases before 0.13.0 opened such a table.
-    let had_column_grant = before.of_kind(ObjectKind::Grant).any(|(key, _)| {
-        let grant = Grant::decode(&key.name);
-        key.relation == usage.table && grant.column.is_some() && grant.is_for_app_role()
-    });
-    if had_column_grant {
+    if usage.had_column_grant() {
         details.push(format!(
             "table {} had grants on single columns, and the module grants all its columns to app roles",
             quote_qualified(usage.schema, usage.table)
@@ -285,7 +268,7 @@ pub fn exposure(usage: TableUsage, before: &SchemaDescription) -> Option<String>
     }
 
     // Releases before 0.14.0 opened such a table.
-    if had_own_row_security(TableUsage { before, ..usage }) {
+    if usage.had_row_security() {
         let ways: BTreeSet<_> = openings
             .iter()
             .filter_map(|key| match key.kind {
@@ -343,11 +326,14 @@ pub fn omissions(usage: TableUsage) -> Vec<InstallFinding> {
 
     let secret_policies = usage.secret_policies();
     let elsewhere = |kind: ObjectKind| {
-        let others = openings.iter().filter(|key| {
-            key.kind == kind && key.relation != table && !secret_policies.contains(key)
-        });
+        let others = openings
+            .iter()
+            .filter(|key| key.kind == kind && key.relation != table);
         others.map(|key| key.bare_name()).collect::<BTreeSet<_>>()
     };
+    let logs = usage.logs();
+    let mut closed_logs = elsewhere(ObjectKind::Policy);
+    closed_logs.retain(|name| logs.contains(*name));
 
     let mut detail = format!(
         "table {table} has {reason}, so app roles use it only as your own grants and policies allow"
@@ -355,10 +341,8 @@ pub fn omissions(usage: TableUsage) -> Vec<InstallFinding> {
     for (consequence, names) in [
         ("they need these privileges to use", usage.dependents()),
         ("they cannot call", elsewhere(ObjectKind::FunctionGrant)),
-        (
-            "they get no policy on the log",
-            elsewhere(ObjectKind::Policy),
-        ),
+        ("they cannot read", elsewhere(ObjectKind::Grant)),
+        ("they get no policy on the log", closed_logs),
         (
             "they get no policy on the values that move to",
             secret_policies.iter().map(|key| key.bare_name()).collect(),
@@ -376,9 +360,10 @@ pub fn omissions(usage: TableUsage) -> Vec<InstallFinding> {
     );
     let warning = InstallEffect::Warn.of(&FactKey::of(ObjectKind::Table, table, ""), detail);
 
-    let basic = usage.basic_openings();
+    let mut readers = usage.basic_openings();
+    readers.extend(usage.profile_readers());
     let omit = |key: &&FactKey| {
-        let reason = if basic.contains(key) {
+        let reason = if readers.contains(key) {
             format!("it would open {exposed} of table {table}")
         } else if secret_policies.contains(key) {
             format!("it would open the values that move out of table {table}")

@@ -46,6 +46,24 @@ const READING: [(&str, &str); 8] = [
     ("unread_posts", "community_posts"),
 ];
 
+/// The tables and functions that show a profile's values to other members with the owner's
+/// privileges, or from a copy. Each entry has a module, its table of profiles, and these objects.
+const SHOWING_PROFILES: [(&str, &str, &[&str]); 2] = [
+    (
+        "founders",
+        "community_profiles",
+        &[
+            "author",
+            "directory_entries",
+            "member",
+            "recipient",
+            "requester",
+            "sender",
+        ],
+    ),
+    ("forum", "profiles", &["author", "with_name"]),
+];
+
 /// Functions that write a table which the application may use for authorization, as `join_space`
 /// writes `space_members`. App roles do not get EXECUTE on them while the table is closed.
 struct Writers {
@@ -138,7 +156,57 @@ impl<'a> TableUsage<'a> {
     pub fn openings(self) -> Vec<&'a FactKey> {
         let mut openings = self.openings_with(self.writers());
         openings.extend(self.secret_policies());
+        openings.extend(self.profile_readers());
         openings
+    }
+
+    /// Returns the app roles' policies and grants on the objects of [`SHOWING_PROFILES`], if the
+    /// application has hidden rows or columns of its profiles. A column of its own, such as `phone`,
+    /// does not count, because these objects do not show it.
+    pub fn profile_readers(self) -> Vec<&'a FactKey> {
+        let entry = SHOWING_PROFILES
+            .into_iter()
+            .find(|(module, table, _)| *table == self.table && self.is_of_module(module));
+        let Some((module, _, names)) = entry else {
+            return Vec::new();
+        };
+
+        // The forum shows only these two columns, and usually adds them itself.
+        let had_shown_column =
+            module != "forum" || self.had_column("display_name") || self.had_column("avatar_url");
+        if !had_shown_column || !self.had_row_security() && !self.had_column_grant() {
+            return Vec::new();
+        }
+
+        let facts = self.definition.facts.iter();
+        let readers = facts.filter(|(key, text)| match key.kind {
+            ObjectKind::Policy => names.contains(&key.relation.as_str()) && admits_app_role(text),
+            ObjectKind::Grant | ObjectKind::FunctionGrant => {
+                names.contains(&key.bare_name()) && Grant::decode(&key.name).is_for_app_role()
+            }
+            _ => false,
+        });
+        readers.map(|(key, _)| key).collect()
+    }
+
+    /// Checks whether the application had enabled row-level security before the adoption. A module's
+    /// own table is adopted too if it was restored without `community_state`, but it has the module's
+    /// policy for `service_role`.
+    pub fn had_row_security(self) -> bool {
+        let had = |kind, name: &str| {
+            let key = FactKey::of(kind, self.table, name);
+            self.before.get(&key).is_some()
+        };
+        let module_policy = format!("{}_all_service_role", self.table);
+        had(ObjectKind::RowSecurity, "") && !had(ObjectKind::Policy, &module_policy)
+    }
+
+    /// Checks whether an app role had a grant on a single column before the adoption.
+    pub fn had_column_grant(self) -> bool {
+        self.before.of_kind(ObjectKind::Grant).any(|(key, _)| {
+            let grant = Grant::decode(&key.name);
+            key.relation == self.table && grant.column.is_some() && grant.is_for_app_role()
+        })
     }
 
     /// Returns the table to which the module moves this table's secrets, such as `event_access` for

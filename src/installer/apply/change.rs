@@ -363,11 +363,8 @@ fn repair_remaining(
         let left = left.filter(|difference| !scope.is_unvalidated(&difference.key));
         let names: Vec<_> = left.map(|difference| difference.key.to_string()).collect();
         if !names.is_empty() {
-            warning!(
-                "schema {} still differs from its module: {}",
-                quote_ident(schema),
-                names.join(", ")
-            );
+            error::module::still_different(&quote_ident(schema), &names.join(", "))
+                .report(PgLogLevel::WARNING);
         }
     }
 }
