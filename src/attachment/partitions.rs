@@ -7,12 +7,14 @@
 use super::store::Attachment;
 use super::table::Table;
 use super::trigger::{self, Trigger, TriggerDefinition};
+use crate::error::attachment as errors;
 use crate::pg::catalog::alter::TriggerCopy;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, alter};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
 /// Returns a partition's versions of the attachment's triggers: the row triggers that PostgreSQL
@@ -83,10 +85,8 @@ pub fn transfer_to_table_owner(attachment: &Attachment, partition: Oid) {
     if attachment.engine.acts_as_owner && lookup::owner(partition).is_some_and(is_callers) {
         alter::set_owner(partition, table.owner);
         let name = RelationName::of(partition).unwrap_or_default();
-        pgrx::notice!(
-            "partition {name} now belongs to the owner of {}",
-            table.name
-        );
+        errors::partition_transferred(&name.to_string(), &table.name.to_string())
+            .report(PgLogLevel::NOTICE);
     }
 }
 

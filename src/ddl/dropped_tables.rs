@@ -18,7 +18,8 @@ pub fn after_cascade(mut attachment: Attachment) -> Option<Vec<Attachment>> {
     match attachment.spec.on_cascade(&attachment.table) {
         CascadeAction::Detach => (),
         CascadeAction::Keep(effect) => {
-            pgrx::notice!("drop cascades to the {}: {effect}", attachment.title());
+            errors::cascaded(&format!("{}: {effect}", attachment.title()))
+                .report(PgLogLevel::NOTICE);
             return None;
         }
         CascadeAction::Suspend => {
@@ -38,7 +39,7 @@ pub fn after_cascade(mut attachment: Attachment) -> Option<Vec<Attachment>> {
     let mut verdicts = is_whole.iter();
     parts.retain(|_| verdicts.next() == Some(&false));
     for part in &parts {
-        pgrx::notice!("drop cascades to the {}", part.title());
+        errors::cascaded(&part.title()).report(PgLogLevel::NOTICE);
         part.spec.clean_up(&part.table);
     }
 

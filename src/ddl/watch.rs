@@ -23,6 +23,7 @@ use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::quote_ident;
 use crate::pg::query;
 use crate::pg::trees::ddl_command::{DdlAction, DdlCommand, DdlTarget};
+use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
 use rustc_hash::FxHashSet;
@@ -489,10 +490,8 @@ impl Watch {
         if !self.uses.dropped.is_empty() && self.last.reload().is_some_and(is_unchanged) {
             for column in &self.uses.dropped {
                 let engine = self.last.engine.name;
-                let table = &self.last.table.name;
-                pgrx::notice!(
-                    "column \"{column}\" of {table} leaves the {engine}, and a new column of that name needs the create call again"
-                );
+                let table = self.last.table.name.to_string();
+                errors::dropped_column(column, &table, engine).report(PgLogLevel::NOTICE);
             }
         }
     }

@@ -27,4 +27,10 @@ errors! {
         "could not lock table {table} together with the other tables, because concurrent transactions keep using them in different orders",
         "Try again at a quieter time, or set a long lock_timeout, such as '2min', to keep trying for that long. \
          With audit_tables(), you can instead pass one table per transaction.";
+    cascaded(title: &str) ERRCODE_SUCCESSFUL_COMPLETION,
+        "drop cascades to the {title}",
+        "To keep it, roll the transaction back.";
+    dropped_column(column: &str, table: &str, feature: &str) ERRCODE_SUCCESSFUL_COMPLETION,
+        "column \"{column}\" of {table} leaves the {feature}, and a new column of that name needs the create call again",
+        "Repeat that call if you add the column again.";
 }

@@ -195,8 +195,5 @@ pub fn report_recounting(rollup: &Rollup, groups: &[Group]) {
         | RollupKind::First
         | RollupKind::Last => return,
     };
-    pgrx::notice!(
-        "each write recounts {} from all children of its parent; to avoid that, {remedy}",
-        rollup.title()
-    );
+    errors::recounts_always(&rollup.title(), remedy).report(PgLogLevel::NOTICE);
 }
