@@ -27,42 +27,6 @@ CREATE MATERIALIZED VIEW kept AS SELECT * FROM plain;
 CREATE SEQUENCE numbers;
 CREATE TABLE \"Odd '%I\" (\"a b\" int, \"\"\"\" int)";
 
-const TABLES: [&str; 14] = [
-    "'plain'",
-    "'plain'",
-    "'plain'",
-    "'other'",
-    "'parts'",
-    "'part'",
-    "'seen'",
-    "'kept'",
-    "'numbers'",
-    "'plain_pkey'",
-    "'\"Odd ''%I\"'",
-    "'pg_class'",
-    "0",
-    "4294967295",
-];
-
-const NAMES: [&str; 16] = [
-    "'id'",
-    "'a'",
-    "'b'",
-    "'parent'",
-    "'n'",
-    "'word'",
-    "'answer'",
-    "'document'",
-    "'person'",
-    "'made_at'",
-    "'ctid'",
-    "'a b'",
-    "'plain'",
-    "'public'",
-    "'delete'",
-    "'none'",
-];
-
 struct Function {
     name: String,
     arguments: Vec<String>,

@@ -1,8 +1,44 @@
 //! Values that no function expects, for each type of an argument.
 
-use super::Dice;
+use crate::claims::security::attacker::Dice;
 
 const CORPUS: &str = include_str!("corpus.txt");
+
+const TABLES: [&str; 14] = [
+    "'plain'",
+    "'plain'",
+    "'plain'",
+    "'other'",
+    "'parts'",
+    "'part'",
+    "'seen'",
+    "'kept'",
+    "'numbers'",
+    "'plain_pkey'",
+    "'\"Odd ''%I\"'",
+    "'pg_class'",
+    "0",
+    "4294967295",
+];
+
+const NAMES: [&str; 16] = [
+    "'id'",
+    "'a'",
+    "'b'",
+    "'parent'",
+    "'n'",
+    "'word'",
+    "'answer'",
+    "'document'",
+    "'person'",
+    "'made_at'",
+    "'ctid'",
+    "'a b'",
+    "'plain'",
+    "'public'",
+    "'delete'",
+    "'none'",
+];
 
 /// Characters that mean something to one of the parsers.
 const LETTERS: [char; 20] = [
@@ -72,7 +108,7 @@ pub fn value(kind: &str, dice: &mut Dice) -> String {
             dice,
         ),
         "boolean" => of(&["true", "false"], dice),
-        "regclass" | "oid" => of(&super::TABLES, dice),
+        "regclass" | "oid" => of(&TABLES, dice),
         "inet" => of(&["'::/0'", "'0.0.0.0'"], dice),
         _ => return array(kind, dice),
     };
@@ -102,7 +138,7 @@ fn text(dice: &mut Dice) -> String {
         0 => "''".to_owned(),
         1 => "repeat('x', 1000000)".to_owned(),
         2 => "repeat('(', 5000)".to_owned(),
-        3 => dice.of(&super::NAMES).to_string(),
+        3 => dice.of(&NAMES).to_string(),
         _ => quoted(&changed(dice)),
     }
 }
