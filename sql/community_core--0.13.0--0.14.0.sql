@@ -59,7 +59,7 @@ Unless you list them in `tables`, the call skips internal tables and the tables 
 and other owners. It also skips partitions, inheritance children, unlogged tables, tables without a primary key, and tables
 that appear to store secrets. The last applies if the primary key's name suggests a secret, or if the table's name ends in
 session, token, credential, authenticator or confirmation, or a plural of these. If you list a table without a primary
-key, it is audited, but its entries are not erasable. A table that Citus manages is skipped even if you list it. A listed
+key, its entries are not erasable, so it must not have rows of declared people. A table that Citus manages is skipped even if you list it. A listed
 table that appears to store secrets is audited too, but a secret primary key must be in the log's option `accepted`.
 
 Repeat the call after each migration. It audits new tables, and excludes new rollups and secrets. A table that is already
@@ -93,8 +93,9 @@ Errors:
 - 22023: A table is in both `tables` and `skip`, or an exclusion refers to a table that the call does not cover. A partition
   would have different settings from its table. The schema's tables use several logs, or the log cannot erase records.
   A listed table is an audit log, has a parent that is not audited, or has a primary key that looks like a secret.
+  A listed table has rows of declared people, and no primary key.
 - 3F000: The schema does not exist.
-- 42501: The caller does not own a named table, or may not create the log's schema.
+- 42501: The caller does not own a named table, or may not create a new log's schema or its trigger on `auth.users`.
 - 42622: The name `<schema>_audit` is too long.
 - 42703: A column does not exist.
 - 42P01: A table does not exist.
@@ -512,7 +513,8 @@ other row. The write is audited with the context `restore of entry <entry>`, unl
 A column keeps its current value if it is excluded, was added since, or has only a hash in the log. A timestamp such as
 `updated_at` gets the current time, and `lock_version` increases by one. Rollups and generated columns are recomputed.
 A column requires an override if its former value cannot be restored exactly: a migration has converted, replaced or backfilled
-it, a deleted row had a hash or an excluded secret there, or it references a key that another row has taken since.
+it, a deleted row had a hash or an excluded secret there, a restored column is named after that secret, or it
+references a key that another row has taken since.
 
 It warns if the version was never committed, if excluded secrets remain unchanged in an existing row, and if it restores a
 deleted row although the audit triggers were disabled for a while.
@@ -553,7 +555,7 @@ superusers included, can write every column, and so can the table's triggers. On
 
 A client's UPDATE that changes a primary key of one column fails, unless `maintained` or `server` lists it. An upsert by another
 unique key can send a new value, which is ignored. An upsert on a `maintained` or `server` key finds its row, if the client can read it.
-With a BEFORE INSERT trigger of yours, one on a composite or partial key fails with 23505, unless that trigger has to fill the column.
+It fails with 23505 if a trigger of yours ends that conflict, because the client's key would then be stored.
 A generated column may be listed; PostgreSQL itself keeps clients from writing it.
 
 If a protected column is dropped or renamed, a later column with its name is protected too.
@@ -575,6 +577,7 @@ Errors:
 - 22023: A column is listed twice.
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
+- 55000: An inheritance child of the table has no protection.
 
 Example:
 SELECT community_core.protect_columns('posts', maintained => '{like_count}', immutable => '{author_id}');
@@ -598,6 +601,8 @@ Errors:
 Example:
 SELECT community_core.unprotect_columns('posts');
 $$;
+COMMENT ON FUNCTION protect_row() IS
+'Row trigger of protect_columns. Errors: 42501 for a column that cannot be changed, 23505 for a new row with a client''s protected key, 23514 for a new row that does not start at a default.';
 COMMENT ON FUNCTION create_rollup(regclass, text, text, regclass, text[], text[], text, boolean, boolean, boolean) IS
 $$Keeps a column of a parent table equal to an aggregate over its child rows.
 
@@ -605,12 +610,8 @@ The caller must own both tables. Clients that write to the child need no privile
 many stored values were replaced. Call the function again to repair or change the rollup.
 
 It warns about a missing index, another trigger that writes the column, and a function used by the parent that needs a search
-path. It also warns if the column has a unique index, has a foreign key that can block a deletion, or is an
-integer column that stores an average. Finally, it warns if rollups form a cycle of tables, or if the parent's rollups
-differ in `at_commit`.
-
-One more warning is repeated by `status()` until the next call for the column: the first rollup of a count or sum has
-removed more than half of the column's total.
+path. It also warns if the column has a unique index or a foreign key that can block a deletion, if rollups form a cycle
+of tables, or if the parent's rollups differ in `at_commit`.
 
 Arguments:
 - parent: The table that stores the value.
@@ -648,11 +649,12 @@ Errors:
 - 42501: The caller does not own both tables, or a partition of the child has another owner.
 - 42703: A column does not exist.
 - 42710: The column already aggregates other rows.
-- 42804: A column or a value has the wrong type.
+- 42804: A column or a value has the wrong type. An average needs `numeric(10, 0)` instead of `integer` to be rounded.
 - 42830: The tables do not have exactly one foreign key, or the parent's key is ambiguous, or it is not unique and the
   rollup cannot copy a value. Or the column has a foreign key with ON DELETE CASCADE.
 - 42P01: An expression refers to another table.
 - 42P17: An expression is not immutable, or has a subquery or a literal such as `'now'`.
+- 55000: The column's first rollup is a count or sum, and would remove more than half of the stored total.
 - 55P03: Concurrent transactions kept the tables from being free together.
 
 Example:
@@ -685,6 +687,7 @@ Errors:
 - 42501: The caller does not own the table, or that of the referencing key.
 - 42703: The column or key does not exist.
 - 42809: The relation is not a table.
+- 55000: As for `declare_personal_data`.
 
 Example:
 SELECT community_core.declare_rows('notes', 'member_id', 'shared');
@@ -707,7 +710,7 @@ Errors:
 - 42501: The caller does not own the table.
 - 42703: The column does not exist.
 - 42804: The column cannot be compared with the parent's key.
-- 55000: The parent has no primary key of one column.
+- 55000: The parent has no primary key of one column, or as for `declare_personal_data`.
 
 Example:
 CREATE TABLE carts (id int PRIMARY KEY, member_id bigint REFERENCES members);
@@ -864,7 +867,8 @@ Arguments:
 
 Errors:
 - 22004: `log` is NULL.
-- 42501: The caller does not own the table.
+- 22023: The table is audited.
+- 42501: The caller does not own the table, or may not create the trigger on `auth.users` that a new log with `erasable` needs.
 - 42703: A column does not exist.
 - 42804: A `chain_by` column has an unsupported type.
 - 42P16: The table or an erasable column does not meet the requirements above.
@@ -910,7 +914,7 @@ Returns: One line of JSON for each chain and lane, with log, chain, size, hash a
 
 Errors:
 - 42501: The caller neither owns nor audits one of the logs.
-- 55000: The table is not an audit log.
+- 55000: The table is not an audit log, or a log is damaged.
 
 Example:
 SELECT community_core.audit_checkpoint('staff_actions') AS checkpoint \gset
@@ -987,8 +991,8 @@ its length. Virtual columns are not logged. Columns that look like secrets are e
 until the log's option `accepted` lists them and the call is repeated.
 
 Calling it again with `log` replaces `mapping` and `exclude`. Without `log`, an empty `mapping` or `exclude` leaves that
-setting unchanged. Removing an exclusion raises a warning. Adding one also does if the table has entries, because they
-retain the column's values. After `stop_audit_changes`, this call does not restore the former exclusions.
+setting unchanged. An exclusion ends only if the log's option `accepted` lists the column, also after `stop_audit_changes`.
+Adding one raises a warning if the table has entries, because they retain the column's values.
 
 Arguments:
 - target: A table owned by the caller. Its owner needs INSERT on the log. Its partitions are audited too.
@@ -1006,7 +1010,8 @@ Errors:
 - 22004: `target` or `exclude` is NULL.
 - 22023: The mapping is invalid, or the table is an audit log or one of its internal tables. Its parent is not audited, its
   primary key looks like a secret, or it has rows of declared people that could never be erased and `erasable` is NULL.
-- 42501: The caller does not own the table.
+  The call would log an excluded column that the log has not accepted.
+- 42501: The caller does not own the table, or a new log needs a trigger on `auth.users` that the caller may not create.
 - 42703: A column does not exist.
 - 55000: The table is not an audit log.
 
@@ -1041,8 +1046,8 @@ $$Returns the recorded columns of a row as they were at a given time.
 It computes the row forwards from its earlier entries, or backwards from the later ones and the current row. It reads the
 current row only if the caller may select it.
 
-The result has the columns that existed at that time. A column whose value is known from neither side, such as one that
-has since been dropped, is omitted with a warning.
+The result has the columns that existed at that time. A column that has since been dropped or excluded, and whose value no
+entry has, is omitted with a warning.
 
 Arguments:
 - target: An audited table with a primary key.
@@ -1079,7 +1084,8 @@ Arguments:
 - log: One log to erase from. NULL means the table's log and those that it used before.
 
 Returns: The number of entries that were `erased`, and of those `kept` because they were written without the option
-`erasable` of `audit_changes`. `kept` is NULL if the call skipped a log of another role.
+`erasable` of `audit_changes`, or because unaudited changes leave open whether those under a former key are this row's.
+`kept` is NULL if the call skipped a log of another role.
 
 Errors:
 - 22004: A required argument is NULL.
@@ -1147,7 +1153,7 @@ Errors:
 - 22004: A required argument is NULL.
 - 22023: An argument is invalid, the subject has no unique index, or an expression may read other rows. Or the view could miss a
   withdrawal, has several rows for one person, or lacks `security_invoker` although `anon` or `authenticated` may use it.
-  Or the table has inheritance children.
+  Or the table has inheritance children, or a dimension compares without case.
 - 2BP01: The dimensions change while a view reads the benchmark.
 - 40001: Under REPEATABLE READ, people or consents have changed since the snapshot.
 - 42501: The caller does not own the target, or the view reads a relation of another owner.
@@ -1277,6 +1283,7 @@ Errors:
 - 22004: A required argument is NULL.
 - 22023: An argument is invalid. Or the consent view reads no watched table, or is open to app roles without
   `security_invoker`. Or `watch` omits a table with people's ids that the consent view reads, or an inheritance child.
+  Or a dimension or the series compares without case.
 - 2BP01: The dimensions change while a view reads the benchmark.
 - 40001: Under REPEATABLE READ, people or consents have changed since the snapshot.
 - 42501: The caller does not own the tables, or they and the consent view have different owners.
@@ -1435,7 +1442,9 @@ Errors:
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
 - 42804: A rule does not fit the column's type.
+- 428C9: A column is generated.
 - 42P01: The table has a quota and is outside a module's schema.
+- 55000: An inheritance child of the table has no rules.
 
 Example:
 SELECT community_core.create_value_rules('contacts', '{"email": "email", "note": "text 500"}');
@@ -1473,8 +1482,7 @@ COMMENT ON FUNCTION create_canonical_pair(regclass, text, text) IS
 $$Stores each pair of a table in one order: a trigger turns (b, a) into (a, b), and a CHECK enforces a < b.
 
 It swaps the ids of existing rows where necessary, and warns that their direction is lost. It also warns about a missing
-unique key, about a column whose name may refer to one side of the pair, and about ids that are named like those of Django's
-symmetrical many-to-many tables.
+unique key, and about a column whose name may refer to one side of the pair.
 
 It sets both columns NOT NULL, unless the column's
 foreign key is ON DELETE SET NULL or SET DEFAULT, or is deferrable without an action. If existing rows cause an error, its
@@ -1493,6 +1501,9 @@ Errors:
 - 42804: The columns have different types.
 - 42883: The type is not sortable.
 - 42P16: The table has a column for each side, such as `user1_note` and `user2_note`, or the ids reference different tables.
+  Or it looks like a symmetrical many-to-many table of Django, and has no CHECK on both ids.
+- 55000: Swapping existing rows would repeat a pair, or the table has a column that may depend on their direction: any
+  except times and keys. Or an inheritance child is no canonical pair.
 
 Example:
 SELECT community_core.create_canonical_pair('friendships', 'a', 'b');
@@ -1526,7 +1537,7 @@ Arguments:
 - target: The column of the chosen person.
 - choice: A boolean column, in which true means yes.
 - matches: A table of the same owner, unique on (scope, a, b). A CHECK, such as that of `create_canonical_pair`, must
-  enforce a < b.
+  enforce a < b. Its other columns need a default or must allow NULL.
 
 Errors:
 - 22004: A required argument is NULL.
@@ -1535,7 +1546,7 @@ Errors:
 - 42804: The column types are incompatible.
 - 42P07: The name of the side table is taken.
 - 42P16: A column is nullable, or `chooser` and `target` reference different tables.
-- 55000: A constraint is missing, or `choices` has partitions or children.
+- 55000: A constraint or default is missing, or `choices` has partitions or children.
 
 Example:
 SELECT community_core.create_mutual_choice('choices', '{event_id}', 'chooser', 'target', 'yes', 'matches');
@@ -1676,10 +1687,30 @@ Errors:
 - 42501: The caller does not own the table.
 - 42804: The primary key has another type.
 - 42809: The relation is not a table.
-- 55000: The table has no primary key of one column.
+- 55000: The table has no primary key of one column, or an audited table with these people's rows is not erasable and
+  was not given `erasable => false`.
 
 Example:
 SELECT * FROM community_core.declare_people('members');
+$$;
+COMMENT ON FUNCTION undeclare_people(regclass) IS
+$$Undoes `declare_people`, and changes no row.
+
+Declarations made with `declare_rows` or `declare_personal_data` are retained.
+
+Arguments:
+- table: A table of the caller.
+
+Returns: True if it was a table of people.
+
+Errors:
+- 22004: `table` is NULL.
+- 42501: The caller does not own the table.
+- 42809: The relation is not a table.
+- 55000: At the commit, if erasures of the table's people are waiting and it has not been declared again.
+
+Example:
+SELECT community_core.undeclare_people('members');
 $$;
 COMMENT ON FUNCTION export_person_of(regclass, text) IS
 $$Returns the rows of one person of a declared table of people.
@@ -1730,6 +1761,8 @@ Errors:
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
 - 42809: The relation is not a table.
+- 55000: The call would add an audited table to the map that is not erasable and was not given `erasable => false`. Or a
+  polymorphic key is already declared for another table.
 
 Example:
 SELECT community_core.declare_personal_data('notes', 'user_id', exclude => '{id}');

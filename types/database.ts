@@ -3508,7 +3508,7 @@ export namespace tenancy {
     id: Generated<string>;
     industry: string | null;
     /**
-     * The date of the customer's latest revenue with a positive amount, at midnight UTC. Maintained by the counter engine. The service role can import a date in an INSERT.
+     * The date of the customer's latest revenue with a positive amount, at midnight UTC. Maintained by the counter engine. The service role can import a date in an INSERT, which only a later sale replaces.
      */
     last_purchase_date: Timestamp | null;
     name: string;
