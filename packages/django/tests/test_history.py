@@ -1,6 +1,8 @@
 import re
+import uuid
 
 from django.contrib.admin.utils import quote
+from django.contrib.auth.models import User
 from django.db import connection, transaction
 from django.test.utils import CaptureQueriesContext
 from django_community_core import acting
@@ -83,3 +85,21 @@ class History(Committed):
         self.assertEqual(count_queries_of_users(), without_keys + 1)
         for key in (self.ada.pk, self.ada.username):
             self.assertContains(self.history(), f"<del>{key} “{self.ada}”</del>")
+
+    def test_the_queries_of_a_page_do_not_grow_with_its_rows(self):
+        def count_queries(rows):
+            Note.objects.bulk_create(Note(text="Cocoa") for _ in range(rows))
+            author = User.objects.create_user(f"author-{uuid.uuid4()}")
+            with acting(author):
+                Note.objects.filter(text="Cocoa").delete()
+            [change] = read_feed("default", "tests_note", page_size=1)
+
+            with CaptureQueriesContext(connection) as queries:
+                for page in ("recent", "deleted"):
+                    response = self.client.get(f"/admin/tests/note/log/{page}/", {"person": author.pk})
+                    self.assertContains(response, "Restore this version", count=rows)
+                preview = self.client.post("/admin/tests/note/log/undo/", {"context": change.context})
+                self.assertContains(preview, "Note “Cocoa” will be added", count=rows)
+            return len(queries)
+
+        self.assertEqual(count_queries(20), count_queries(2))

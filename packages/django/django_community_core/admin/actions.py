@@ -5,10 +5,9 @@ from dataclasses import dataclass, field
 
 from .bookkeeping import changes_only_bookkeeping
 from .feed import Change
-from .names import Person, name_of_row, person_of
-from .versions import Versions
+from .names import Person, RowId, names_of_rows, person_of
 
-# Each line costs a few queries, and one bulk entry can hold any number of rows.
+# Limits the size of a page, because one bulk entry can hold any number of rows.
 MOST_LINES = 200
 # A table gets this many lines even beyond that limit, so that a parent is not hidden by its many children.
 FEWEST_LINES_OF_TABLE = 5
@@ -31,9 +30,10 @@ class ShownColumn:
 @dataclass
 class Line:
     change: Change
-    row_name: str
-    can_restore: bool
     columns: list[ShownColumn]
+    row_name: str = ""
+    # `offer_restores` sets it.
+    can_restore: bool = False
 
 
 @dataclass
@@ -59,8 +59,7 @@ class Action:
 
 def group_by_request(using: str, changes: list[Change]) -> list[Action]:
     people = {origin: person_of(*origin) for origin in {(change.actor, bool(change.context)) for change in changes}}
-    row_names: dict[tuple[str, str | None], str] = {}
-    versions = Versions(using, min((change.time for change in changes), default=None))
+    newest_changes: dict[RowId, Change | None] = {}
     actions: dict[object, Action] = {}
     for change in changes:
         action = actions.setdefault(change.action_id(), Action(change.action_id()))
@@ -76,9 +75,12 @@ def group_by_request(using: str, changes: list[Change]) -> list[Action]:
         if change.context and change.context not in action.contexts:
             action.contexts.append(change.context)
         # The newest change names the row, so a DELETE also names the row's earlier updates.
-        row = (change.table, change.key)
-        if row not in row_names:
-            row_names[row] = name_of_row(using, change.table, change.key, change)
+        newest_changes.setdefault((change.table, change.key), change)
         columns = [ShownColumn(name, ShownValue(old), ShownValue(new)) for name, old, new in change.shown_columns()]
-        action.lines.append(Line(change, row_names[row], versions.can_restore(change), columns))
+        action.lines.append(Line(change, columns))
+
+    names = names_of_rows(using, newest_changes)
+    for action in actions.values():
+        for line in action.lines:
+            line.row_name = names[line.change.table, line.change.key]
     return list(actions.values())

@@ -26,6 +26,12 @@ SELECT entry, changed_at, actor, context, transaction_id, table_name, key, opera
              FROM jsonb_each(changes) AS columns (name, pair), community_core.json_changes(pair -> 0, pair -> 1)
              WHERE jsonb_typeof(pair -> 0) = 'object' AND jsonb_typeof(pair -> 1) = 'object')
 FROM community_core.audit_feed(%s{filters})"""
+SAME_ROW = """
+SELECT ARRAY(SELECT entry FROM community_core.audit_feed(
+                 %s, key => shown.key, transaction_id => shown.transaction_id, since => shown.at, page_size => NULL)
+             WHERE changed_at = shown.at)
+FROM unnest(%s::text[], %s::text[], %s::timestamptz[]) WITH ORDINALITY AS shown (key, transaction_id, at, number)
+ORDER BY number"""
 
 
 class ColumnChange(NamedTuple):
@@ -130,29 +136,32 @@ def request_id(context: str | None) -> str | None:
     return context
 
 
-def is_committed_version(using: str, change: Change) -> bool:
-    """Checks that restore_row would write a version that was committed.
+def are_committed_versions(using: str, changes: list[Change]) -> list[bool]:
+    """Checks for each change of one table that restore_row would write a version that was committed.
 
     That is the last one of its transaction. A DELETE gives the row as it found it, so it has to be the first change.
     """
-    if change.key is None or not change.has_values:
-        return False
     try:
-        entries = entries_of_row_in_transaction(using, change)
-    except (DataError, ProgrammingError):  # The table is dropped or no longer recorded.
-        return False
-    return change.entry in (entries[:1] if change.operation == "DELETE" else entries[-1:])
+        all_entries = entries_of_rows_in_transactions(using, changes)
+    except (DataError, ProgrammingError):  # The table is dropped or no longer recorded, or a key has another type today.
+        return [len(changes) > 1 and are_committed_versions(using, [change])[0] for change in changes]
+    return [
+        change.entry in (entries[:1] if change.operation == "DELETE" else entries[-1:])
+        for change, entries in zip(changes, all_entries)
+    ]
 
 
-def entries_of_row_in_transaction(using: str, change: Change) -> list[str]:
-    """Returns them in the order of the changes."""
-    same_row = """SELECT entry FROM community_core.audit_feed(
-                      %s, key => %s, transaction_id => %s, since => %s, page_size => NULL)
-                  WHERE changed_at = %s"""
+def entries_of_rows_in_transactions(using: str, changes: list[Change]) -> list[list[str]]:
+    """Returns for each change of one table the entries of its row in its transaction, in the order of the changes."""
+    table = changes[0].table
+    keys = [change.key for change in changes]
+    transaction_ids = [change.transaction_id for change in changes]
+    times = [change.time for change in changes]
     with transaction.atomic(using):
-        rows = query(using, same_row, change.table, change.key, change.transaction_id, change.time, change.time)
-        if len(rows) > 1:
-            # If a trigger writes the row again, only the history has the right order.
-            ordered = "SELECT entry FROM community_core.audit_history(%s, %s) WHERE entry = ANY (%s)"
-            rows = query(using, ordered, change.table, change.key, [entry for (entry,) in rows])
-    return [entry for (entry,) in rows]
+        found = [entries for (entries,) in query(using, SAME_ROW, table, keys, transaction_ids, times)]
+        for index, entries in enumerate(found):
+            if len(entries) > 1:
+                # If a trigger writes the row again, only the history has the right order.
+                ordered = "SELECT entry FROM community_core.audit_history(%s, %s) WHERE entry = ANY (%s)"
+                found[index] = [entry for (entry,) in query(using, ordered, table, keys[index], entries)]
+    return found

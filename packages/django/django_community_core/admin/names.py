@@ -1,8 +1,11 @@
 """Finds the people, models and rows that entries refer to, and names them as the admin does."""
 
 import json
+from collections import defaultdict
+from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import lru_cache
 
 from django.apps import apps
 from django.contrib.auth import get_user_model
@@ -15,6 +18,8 @@ from django.utils.text import Truncator
 from .feed import Change
 
 LONGEST_NAME = 80
+# A row's table and key.
+RowId = tuple[str, str | None]
 
 
 @dataclass
@@ -53,9 +58,15 @@ def models_with_tables() -> list[type[Model]]:
     return [model for model in apps.get_models(include_auto_created=True) if not model._meta.proxy]
 
 
+@lru_cache(maxsize=1)
+def models_by_table(_model_count: int) -> dict[str, type[Model]]:
+    """The argument discards the cached result when a model is registered."""
+    return {model._meta.db_table.replace('"', ""): model for model in models_with_tables()}
+
+
 def model_of(table: str) -> type[Model] | None:
     """Both `table` and a model's `db_table` can have a schema and quotes."""
-    models = {model._meta.db_table.replace('"', ""): model for model in models_with_tables()}
+    models = models_by_table(len(apps.get_models(include_auto_created=True)))
     qualified = table.replace('"', "")
     return models.get(qualified) or models.get(qualified.partition(".")[2])
 
@@ -66,11 +77,15 @@ def live_rows(using: str, model: type[Model]) -> QuerySet[Model]:
     return model._base_manager.using(using).defer(*documents)
 
 
-def live_row(using: str, model: type[Model], key: str | None) -> Model | None:
-    try:
-        return live_rows(using, model).filter(pk=model._meta.pk.to_python(key)).first()
-    except (ValueError, ValidationError):  # The key has another type today.
-        return None
+def live_rows_by_key(using: str, model: type[Model], keys: Iterable[str | None]) -> dict[str | None, Model]:
+    """Reads the rows in one query, and omits the keys that have none."""
+    pks = {}
+    for key in set(keys) - {None}:
+        with suppress(ValueError, ValidationError):  # The key has another type today.
+            pk = model._meta.pk.to_python(key)
+            pks[key] = tuple(pk) if isinstance(pk, list) else pk  # A composite key is parsed as a list.
+    rows = {row.pk: row for row in live_rows(using, model).filter(pk__in=pks.values())}
+    return {key: rows[pk] for key, pk in pks.items() if pk in rows}
 
 
 def logged_row(using: str, model: type[Model], change: Change) -> Model | None:
@@ -97,18 +112,31 @@ def label_of(table: str) -> str:
     return table if model is None else str(model._meta.verbose_name)
 
 
-def name_of_row(using: str, table: str, key: str | None, change: Change | None = None) -> str:
-    """Returns a name such as `topic “Hello”`, or else `topic 42`. A deleted row takes its values from `change`."""
-    model = model_of(table)
-    label = label_of(table)
-    if key is None:
-        return label
-    if model is not None:
-        # `__str__` is the application's code, and can fail in any way for a row whose relations are gone.
+def names_of_rows(using: str, rows: dict[RowId, Change | None]) -> dict[RowId, str]:
+    """Returns names such as `topic “Hello”`, or else `topic 42`. A deleted row takes its values from its change."""
+    names: dict[RowId, str] = {}
+    keys_by_table: dict[str, list[str]] = defaultdict(list)
+    for table, key in rows:
+        names[table, key] = label_of(table) if key is None else f"{label_of(table)} {key}"
+        if key is not None:
+            keys_by_table[table].append(key)
+
+    for table, keys in keys_by_table.items():
+        if (model := model_of(table)) is None:
+            continue
+        # A missing privilege or a custom field can make the query fail.
         with suppress(Exception), transaction.atomic(using):
-            row = live_row(using, model, key)
-            if row is None and change is not None:
-                row = logged_row(using, model, change)
-            if row is not None:
-                return f"{label} “{short_name(row)}”"
-    return f"{label} {key}"
+            live = live_rows_by_key(using, model, keys)
+            for key in keys:
+                # `__str__` is the application's code, and can fail in any way for a row whose relations are gone.
+                with suppress(Exception):
+                    row, change = live.get(key), rows[table, key]
+                    if row is None and change is not None:
+                        row = logged_row(using, model, change)
+                    if row is not None:
+                        names[table, key] = f"{label_of(table)} “{short_name(row)}”"
+    return names
+
+
+def name_of_row(using: str, table: str, key: str) -> str:
+    return names_of_rows(using, {(table, key): None})[table, key]

@@ -3,16 +3,31 @@
 restore_row writes one row of one table. The admin offers it only where that restores the whole object.
 """
 
+from collections import defaultdict
 from datetime import datetime
 
 from django.db import DataError, ProgrammingError, connections
 from django.db.models import Model
 
-from .feed import Change, is_committed_version, read_feed
+from .actions import Action, Line
+from .feed import Change, are_committed_versions, read_feed
 from .names import model_of
 
 # Limits the work for a busy many-to-many table. A version that is older than these changes is not offered.
 MOST_LINK_CHANGES = 1000
+
+
+def offer_restores(using: str, actions: list[Action]) -> None:
+    lines = [line for action in actions for line in action.lines]
+    versions = Versions(using, min((line.change.time for line in lines), default=None))
+    by_table: dict[str, list[Line]] = defaultdict(list)
+    for line in lines:
+        if line.change.key is not None and line.change.has_values and versions.is_whole_object(line.change):
+            by_table[line.change.table].append(line)
+
+    for of_table in by_table.values():
+        for line, is_committed in zip(of_table, are_committed_versions(using, [line.change for line in of_table])):
+            line.can_restore = is_committed
 
 
 class Versions:
@@ -23,11 +38,9 @@ class Versions:
         self.since = since
         self.link_changes: dict[str, list[Change]] = {}
 
-    def can_restore(self, change: Change) -> bool:
+    def is_whole_object(self, change: Change) -> bool:
         model = model_of(change.table)
-        if model is not None and (uses_table_inheritance(model) or self.has_other_links_now(model, change)):
-            return False
-        return is_committed_version(self.using, change)
+        return model is None or not (uses_table_inheritance(model) or self.has_other_links_now(model, change))
 
     def has_other_links_now(self, model: type[Model], version: Change) -> bool:
         for field in model._meta.many_to_many:
