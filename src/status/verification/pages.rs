@@ -83,8 +83,14 @@ impl Pages {
         Some(Pages { parent, size, rows })
     }
 
+    /// Counts an empty parent as one page. Otherwise its slices would cover none of the rows of a
+    /// large child, and a pass would need a step for each of them.
+    fn pages(&self) -> f64 {
+        self.size.pages.max(1) as f64
+    }
+
     fn pages_per_row(&self) -> f64 {
-        self.size.pages.max(1) as f64 / self.rows as f64
+        self.pages() / self.rows as f64
     }
 
     /// Maps a place to a `ctid`. A later place never has an earlier `ctid`, so slices leave no
@@ -150,7 +156,7 @@ impl Walk for Pages {
     fn check_next(&self, place: &mut f64, limit: i64) -> Result<i64, Faults> {
         let from = *place;
         let per_row = self.pages_per_row();
-        let left = ((self.size.pages as f64 - from) / per_row).max(0.0);
+        let left = ((self.pages() - from) / per_row).max(0.0);
         let until = (limit as f64 + 0.5 < left).then_some(from + limit as f64 * per_row);
         self.check(&between(self.tid(from), until.map(|until| self.tid(until))))?;
         *place = until.unwrap_or(0.0);
