@@ -17,6 +17,7 @@ pub mod invalidation;
 pub mod lookup;
 pub mod operators;
 pub mod scan;
+pub mod schema_cache;
 pub mod side_table;
 pub mod trigger_cache;
 pub mod trigger_path;

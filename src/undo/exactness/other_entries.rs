@@ -43,7 +43,7 @@ pub fn review(
 
     let _snapshot = Snapshot::Active.enter();
     let mut seen = vec![own.table];
-    for attachment in &catalog.attachments {
+    for attachment in catalog.attachments.iter() {
         if let Some(recording) = attachment.typed::<Recording>()
             && let Some(log) = attachment
                 .table

@@ -12,6 +12,7 @@ use crate::attachment::feature::{ConsentRule, DerivedData};
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::trigger;
 use crate::engines;
+use crate::pg::catalog::schema_cache::SchemaCache;
 use crate::pg::query::Snapshot;
 use pgrx::pg_sys::Oid;
 use std::cell::OnceCell;
@@ -20,10 +21,15 @@ use std::rc::Rc;
 
 pub type TimesByTable = HashMap<Oid, Option<i64>>;
 
+backend_state! {
+    static ATTACHMENTS: SchemaCache<Rc<[Attachment]>> = SchemaCache::leak();
+    static FOREIGN_KEYS: SchemaCache<Vec<TargetForeignKey>> = SchemaCache::leak();
+}
+
 /// Describes all tables of the database, not only those that an undo writes.
 #[derive(Default)]
 pub struct Catalog {
-    pub attachments: Vec<Attachment>,
+    pub attachments: Rc<[Attachment]>,
     /// The columns and tables that attachments maintain, such as a rollup's `posts.like_count`.
     pub derived: Vec<DerivedData>,
     pub keys: Vec<TargetForeignKey>,
@@ -63,12 +69,13 @@ impl CatalogCache {
         let is_known = |table| self.locked_tables.contains(table);
         if self.catalog.attachments.is_empty() || !tables.iter().all(is_known) {
             self.locked_tables.extend(tables);
-            let attachments = store::on(&engines::all(), &trigger::tables());
+            let read = || store::on(&engines::all(), &trigger::tables()).into();
+            let attachments = ATTACHMENTS.with(|cache| cache.get(read));
             let derived = attachments
                 .iter()
                 .flat_map(|one| one.spec.derived_data(&one.table))
                 .collect();
-            let mut keys = Snapshot::Latest.run(foreign_key::all);
+            let mut keys = FOREIGN_KEYS.with(|cache| cache.get(foreign_key::all));
             for key in &mut keys {
                 key.add_nulled_columns(&self.set_null);
             }

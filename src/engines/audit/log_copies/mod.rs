@@ -43,6 +43,7 @@ use crate::attachment::literal::{document, text_array};
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
 use crate::error;
+use crate::pg::catalog::schema_cache::SchemaCache;
 use crate::pg::catalog::{lookup, quote_ident, quote_literal};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgLogLevel;
@@ -94,6 +95,11 @@ pub fn logs() -> Vec<Table> {
         .collect()
 }
 
+backend_state! {
+    static ERASABLE_TABLES: SchemaCache<Vec<Oid>> = SchemaCache::leak();
+    static HAS_ERASABLE_TABLE: SchemaCache<bool> = SchemaCache::leak();
+}
+
 /// A table with audit triggers. The methods run with the current user's privileges.
 #[derive(Clone)]
 pub struct AuditedTable {
@@ -107,15 +113,21 @@ pub struct AuditedTable {
 impl AuditedTable {
     /// Returns the tables with an erasable recording, and their partitions.
     pub fn tables() -> Vec<Oid> {
-        let recorded = trigger::tables_calling(&[FUNCTION]);
-        trigger::tables_whose(&recorded, &[FUNCTION], is_erasable)
+        let read = || {
+            let recorded = trigger::tables_calling(&[FUNCTION]);
+            trigger::tables_whose(&recorded, &[FUNCTION], is_erasable)
+        };
+        ERASABLE_TABLES.with(|cache| cache.get(read))
     }
 
     /// Checks whether any table has an erasable recording, and stops at the first.
     pub fn any_is_erasable() -> bool {
-        trigger::tables_calling(&[FUNCTION])
-            .into_iter()
-            .any(|table| !trigger::tables_whose(&[table], &[FUNCTION], is_erasable).is_empty())
+        let read = || {
+            trigger::tables_calling(&[FUNCTION])
+                .into_iter()
+                .any(|table| !trigger::tables_whose(&[table], &[FUNCTION], is_erasable).is_empty())
+        };
+        HAS_ERASABLE_TABLE.with(|cache| cache.get(read))
     }
 
     /// Returns `None` unless the table has an erasable recording.

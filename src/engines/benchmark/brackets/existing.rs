@@ -14,7 +14,8 @@ WITH caller AS (
 SELECT (SELECT ev_class FROM pg_rewrite WHERE (tableoid, oid) = (classid, objid)
         AND strpos(ev_action::text, ':ctename community_core_brackets ') > 0)
 FROM caller WHERE $1 IS NULL
-   OR (classid, objid) IN (SELECT classid, objid FROM pg_depend WHERE refclassid = 'pg_class'::regclass AND refobjid = ANY ($1))";
+   OR ARRAY(SELECT refobjid FROM pg_depend d
+            WHERE (d.classid, d.objid, d.refclassid) = (caller.classid, caller.objid, 'pg_class'::regclass)) && $1";
 
 const IS_MARKED: &str = "
 SELECT strpos(ev_action::text, ':ctename community_core_brackets ') > 0 FROM pg_rewrite WHERE ev_class = $1";

@@ -36,13 +36,19 @@ pub fn is_target(column: &str) -> bool {
 /// Checks whether the column is named like a key to the table, as `user_id` and `targetUserId` are
 /// to `auth_users`.
 pub fn refers_to(column: &str, table: &str) -> bool {
-    let (column, Some(noun)) = (words(column), words(table).pop()) else {
+    let Some(stem) = referenced_noun(column) else {
         return false;
     };
-    let [.., stem, last] = &column[..] else {
-        return false;
-    };
-    ["id", "uuid"].contains(&last.as_str()) && spells_table(stem, &noun)
+    words(table)
+        .pop()
+        .is_some_and(|noun| spells_table(&stem, &noun))
+}
+
+/// Returns `user` for `user_id` and `targetUserUuid`, and `None` for a name with another ending.
+pub fn referenced_noun(column: &str) -> Option<String> {
+    let mut words = words(column);
+    words.pop_if(|last| ["id", "uuid"].contains(&last.as_str()))?;
+    words.pop()
 }
 
 /// Checks whether the column is named like a key to the table, without extra words. `user_id`

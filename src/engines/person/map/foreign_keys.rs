@@ -6,10 +6,12 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::AuditedTable;
 use crate::engines::person::spec::Entry;
 use crate::pg::catalog::constraints::{self, ForeignKey, KeyAction};
+use crate::pg::catalog::schema_cache::SchemaCache;
 use crate::pg::catalog::{columns, lookup};
 use crate::text::generic_key::is_type_of;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
+use std::rc::Rc;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct ColumnRef {
@@ -89,12 +91,16 @@ fn partitioned_table_for(key: &ForeignKey, all: &[ForeignKey]) -> Option<Oid> {
     (!has_rival && !has_type_column && !is_separate).then_some(root)
 }
 
-#[derive(Default)]
-pub struct ForeignKeys(Vec<ForeignKeyColumn>);
+backend_state! {
+    static OF_DATABASE: SchemaCache<ForeignKeys> = SchemaCache::leak();
+}
+
+#[derive(Clone, Default)]
+pub struct ForeignKeys(Rc<[ForeignKeyColumn]>);
 
 impl ForeignKeys {
     pub fn read() -> ForeignKeys {
-        ForeignKeys::of_tables(None)
+        OF_DATABASE.with(|cache| cache.get(|| ForeignKeys::of_tables(None)))
     }
 
     pub fn of_table(table: Oid) -> ForeignKeys {
@@ -128,7 +134,7 @@ impl ForeignKeys {
                 is_temporal: key.is_temporal,
             }));
         }
-        ForeignKeys(references)
+        ForeignKeys(references.into())
     }
 
     pub fn iter(&self) -> impl Iterator<Item = &ForeignKeyColumn> {

@@ -11,6 +11,7 @@ use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::link::{Link, type_column};
 use crate::engines::person::map::{self, as_modules_owner};
 use crate::engines::person::spec::{Holds, Id};
+use crate::pg::catalog::schema_cache::SchemaCache;
 use crate::pg::catalog::{self, lookup::RelationName};
 use crate::pg::query;
 use crate::text::generic_key::{self, is_type_of};
@@ -19,16 +20,19 @@ use crate::text::table_name::spells_table;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
-/// Lists the application's tables. Excludes the tables of the included modules, which are fully
-/// mapped already, and the audit logs with their internal tables.
+/// Lists the tables of the application and of the modules, without the audit logs and their internal
+/// tables.
 const TABLES: &str = "
 SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition AND c.relpersistence <> 't'
   AND n.nspname NOT IN ('pg_catalog', 'information_schema', 'community_core', 'community_state', 'auth')
-  AND (n.nspname::text, c.relname::text) NOT IN (
-      SELECT schema || CASE WHEN is_private THEN '_private' ELSE '' END, relation
-      FROM community_state.module_object WHERE origin = 'module' AND kind = 'table')
   AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = c.oid AND trigger_name IN ('audit_append', 'audit_protect'))";
+
+const OF_MODULES: &str = "
+SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+WHERE (c.relname, n.nspname) IN (
+    SELECT relation::name, (schema || CASE WHEN is_private THEN '_private' ELSE '' END)::name
+    FROM community_state.module_object WHERE origin = 'module' AND kind = 'table')";
 
 const WITHOUT_KEY: &str = "
 SELECT attrelid, attname::text, atttypid FROM pg_attribute a
@@ -36,12 +40,19 @@ WHERE attrelid = ANY ($1) AND attnum > 0 AND NOT attisdropped
   AND NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = a.attrelid AND contype = 'f' AND a.attnum = ANY (conkey))
 ORDER BY attrelid::regclass::text, attnum";
 
+backend_state! {
+    static ALL_TABLES: SchemaCache<Vec<Oid>> = SchemaCache::leak();
+}
+
 /// Returns the application's tables, except those whose primary key is declared with
-/// `holds => 'nobody'`.
+/// `holds => 'nobody'`. The tables of the included modules are fully mapped already.
 pub(super) fn tables(links: &[Link]) -> Vec<Oid> {
-    let mut tables = as_modules_owner(|| query::values::<Oid>(TABLES, &[]));
-    let nobodys: Vec<_> = links.iter().filter(|link| link.ignores_table()).collect();
-    tables.retain(|table| nobodys.iter().all(|link| link.table.oid != *table));
+    let nobodys = links.iter().filter(|link| link.ignores_table());
+    let mut excluded: HashSet<_> = nobodys.map(|link| link.table.oid).collect();
+    excluded.extend(as_modules_owner(|| query::values::<Oid>(OF_MODULES, &[])));
+
+    let mut tables = ALL_TABLES.with(|cache| cache.get(|| query::values(TABLES, &[])));
+    tables.retain(|table| !excluded.contains(table));
     tables
 }
 
@@ -102,8 +113,9 @@ pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
             &ForeignKeys::default(),
         ))
     };
-    let alike = columns.into_iter().filter(|column| fits(column, &names));
-    alike.filter_map(link).collect()
+    let mut alike = columns;
+    alike.retain(|column| names.contains(&column.0.name) && fits(column, &names));
+    alike.into_iter().filter_map(link).collect()
 }
 
 /// Returns the words after which a key to `people` may be named: `account_id` and `user_id` for
