@@ -25,6 +25,17 @@ INSERT INTO sessions VALUES (1);
 CALL mistake('0', $$DELETE FROM payments; UPDATE shops SET slug = 'b'$$);
 SELECT test.equal(lines(undo()), 'payments 1 reverted; shops a {slug} reverted');
 
+-- A rollup explains an update only if its children have changed, as the tills do for the branches.
+CREATE TABLE branches (id int PRIMARY KEY, total int DEFAULT 0, fees int DEFAULT 0);
+INSERT INTO branches VALUES (1);
+ALTER TABLE tills ADD branch_id int DEFAULT 1 REFERENCES branches;
+SELECT create_rollup('branches', 'total', 'sum(total)', 'tills');
+CALL mistake('0', 'DELETE FROM payments');
+SELECT test.equal(lines(undo()), 'payments 1 reverted');
+CREATE TRIGGER charge AFTER UPDATE ON shops EXECUTE FUNCTION run('UPDATE branches SET fees = fees + 1');
+CALL mistake('0', $$UPDATE shops SET slug = 'b'$$);
+SELECT test.equal(offer, '{inexact public.branches}') FROM refusal(undo());
+
 CREATE TRIGGER charge AFTER INSERT ON payments EXECUTE FUNCTION run('UPDATE wallets SET balance = balance - 10');
 CALL mistake('0', 'DELETE FROM payments');
 SELECT test.equal(offer, '{inexact public.wallets}') FROM refusal(undo());

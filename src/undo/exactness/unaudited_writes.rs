@@ -42,12 +42,13 @@ impl ChangedRowCounts {
             return;
         };
         let log = audit::current_log(target.table.oid);
-        for (table, count) in ChangedRowCounts::read().0 {
-            if self.0.get(&table) == Some(&count)
-                || audit::current_log(table) == log
+        let mut changed = ChangedRowCounts::read().0;
+        changed.retain(|table, count| self.0.get(table) != Some(count));
+        for &table in changed.keys() {
+            if audit::current_log(table) == log
                 || is_exempt(&plan.catalog, table)
                 || audit::is_skipped(table)
-                || follows_writes(plan, table)
+                || follows_writes(plan, table, &changed)
                 || is_side_table(plan, table)
             {
                 continue;
@@ -67,10 +68,18 @@ fn is_side_table(plan: &UndoPlan, oid: Oid) -> bool {
     })
 }
 
-/// Checks whether a rollup or ON UPDATE CASCADE explains the updates of `table`.
-fn follows_writes(plan: &UndoPlan, table: Oid) -> bool {
+/// Checks whether ON UPDATE CASCADE explains the updates of `table`, or a rollup whose child table
+/// the undo has written or otherwise `changed`.
+fn follows_writes(plan: &UndoPlan, table: Oid, changed: &HashMap<Oid, i64>) -> bool {
     let is_rollup = |one: &DerivedData| matches!(one, DerivedData::Column(own, _) if *own == table);
+    let is_written = |child: Oid| {
+        let mut targets = plan.targets.iter();
+        changed.contains_key(&child) || targets.any(|one| one.relatives.contains(&child))
+    };
+    let has_run = |one: &Attachment| {
+        is_written(one.table.oid) && one.spec.derived_data(&one.table).iter().any(is_rollup)
+    };
     let mut columns = plan.keys.iter().flat_map(|key| &key.child_columns);
-    plan.catalog.derived.iter().any(is_rollup)
+    plan.catalog.attachments.iter().any(has_run)
         || columns.any(|name| plan.may_cascade_into(&[table], name))
 }
