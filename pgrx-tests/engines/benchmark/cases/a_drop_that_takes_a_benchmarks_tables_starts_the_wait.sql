@@ -34,3 +34,11 @@ CREATE TABLE copy AS TABLE users;
 DROP TABLE users, answers CASCADE;
 CREATE TABLE users AS TABLE copy;
 SELECT test.equal(define(), 1, 'rows after the values were dropped too');
+
+-- An administrator first locks a tenant out of its schema, and then drops that.
+CREATE TABLE staff (id integer PRIMARY KEY, bonus integer, shares boolean);
+SELECT community_core.benchmark_table('side.bonus', 'staff', 'id', 'bonus', 'shares');
+RESET ROLE;
+REVOKE ALL ON SCHEMA side FROM salaries_owner;
+DROP SCHEMA side CASCADE;
+SELECT test.equal(to_regnamespace('side'), NULL, 'the schema of a tenant without access');

@@ -18,6 +18,7 @@ use crate::engines::benchmark::objects::{layout, triggers};
 use crate::error::benchmark as errors;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::query;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::pg::trees::column_origin::ColumnOrigin;
 use crate::pg::trees::ddl_command::{DdlAction, DdlCommand};
 use pgrx::PgLogLevel;
@@ -103,7 +104,9 @@ pub fn remember_before_drop(command: &DdlCommand) {
 
     for name in names {
         if name.tables().count() == TABLES.len() && name.is_owned_by(catalog::current_user()) {
-            remember_dropped(&name, &dropped);
+            // The owner may have lost access to the tables, or they are damaged. That must not keep
+            // anybody from dropping them.
+            let _ = attempt_unless_locked(|| remember_dropped(&name, &dropped));
         }
     }
 }
