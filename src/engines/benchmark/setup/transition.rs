@@ -118,9 +118,14 @@ pub fn report_changed_values(name: &BenchmarkName, former: &str, current: &str) 
     }
 }
 
-/// Checks whether the expression `compared` differs for anybody. Returns `None` if a query fails.
+/// Checks whether the expression `compared` differs in anybody's latest row. Returns `None` if a
+/// query fails.
 fn differs(name: &BenchmarkName, compared: &str, former: &str, current: &str) -> Option<bool> {
     let key = name.sql("subject::text COLLATE \"C\", dimensions[<series>] COLLATE \"C\"");
+    let order = name.sql("<latest_first>");
+    let [former, current] = [former, current].map(|source| {
+        format!("SELECT DISTINCT ON ({key}) * FROM ({source}) AS source ORDER BY {key}, {order}")
+    });
     let differs = format!(
         "SELECT count(*) > 0 FROM (
              SELECT FROM (SELECT {key}, {compared}, NULL FROM ({former}) AS source
