@@ -9,43 +9,62 @@ DECLARE
     audited record;
     keys    jsonb;
     tables  jsonb := '[]';
+    has_address CONSTANT text :=
+        $of$t.user_id = $1 OR t.user_id IS NULL AND @private@.user_of_row($2, 'user_id', to_jsonb(t.*)) = $1$of$;
 BEGIN
     FOR audited IN
-        SELECT t.tgrelid::regclass AS relation, own.expression,
-               convert_from(substr(t.tgargs, 1, length(t.tgargs) - 1), getdatabaseencoding())::jsonb AS recording
-        FROM (VALUES ('users', 't.id'), ('profiles', 't.user_id'), ('profile_events', 't.user_id'), ('otp_sessions', 't.user_id'),
-                     ('magic_links', 't.user_id'), ('conversation_sessions', 't.user_id'), ('sms_messages', 't.user_id'),
-                     ('sms_outbound_jobs', 't.user_id'), ('message_events', 't.user_id'), ('domain_events', 't.entity_id'),
-                     ('linkups', 't.initiator_user_id'), ('linkup_invites', 't.invited_user_id'), ('linkup_outcomes', 't.user_id'),
-                     ('contact_exchange_choices', 't.chooser_user_id'), ('user_blocks', 't.blocker_user_id'),
-                     ('safety_reports', 't.reporter_user_id'), ('safety_incidents', 't.reporter_user_id'),
-                     ('stripe_events', $of$@private@.user_of_row('stripe_events', '', to_jsonb(t.*))$of$)) AS own (name, expression)
+        SELECT t.tgrelid::regclass AS relation, own.*
+        FROM (VALUES
+            ('users', 'id', 't.id = $1'),
+            ('profiles', 'id', 't.user_id = $1'),
+            ('profile_events', 'id', 't.user_id = $1'),
+            ('otp_sessions', 'id', 't.user_id = $1'),
+            ('magic_links', 'id', 't.user_id = $1'),
+            ('conversation_sessions', 'id', 't.user_id = $1'),
+            ('sms_messages', 'id', has_address),
+            ('sms_outbound_jobs', 'id', has_address),
+            ('message_events', 'id', has_address),
+            ('stripe_events', 'id', $of$@private@.user_of_row($2, '', to_jsonb(t.*)) = $1$of$),
+            ('domain_events', 'id', $of$t.entity_id = ANY ($1 || ARRAY(
+                SELECT p.id FROM @schema@.profiles p WHERE p.user_id = $1
+                UNION ALL SELECT m.auth_user_id FROM @schema@.auth_user_map m WHERE m.user_id = $1))$of$),
+            ('linkups', 'id', 't.initiator_user_id = $1'),
+            ('linkup_invites', 'id', 't.invited_user_id = $1'),
+            ('linkup_invite_explanations', 'invite_id',
+             $of$t.invite_id IN (SELECT i.id FROM @schema@.linkup_invites i WHERE i.invited_user_id = $1)$of$),
+            ('linkup_outcomes', 'id', 't.user_id = $1'),
+            ('contact_exchange_choices', 'id', 't.chooser_user_id = $1'),
+            ('user_blocks', 'id', 't.blocker_user_id = $1'),
+            ('safety_reports', 'id', 't.reporter_user_id = $1'),
+            ('safety_incidents', 'id', 't.reporter_user_id = $1')) AS own (name, key, condition)
         JOIN pg_trigger t ON t.tgrelid = to_regclass($name$@schema@.$name$ || own.name) AND t.tgname = 'audit_record_update'
     LOOP
-        EXECUTE format('SELECT jsonb_agg(t.id) FROM %s t WHERE %s = $1', audited.relation, audited.expression) INTO keys USING person;
-        tables := tables || jsonb_build_object('relation', audited.relation, 'keys', keys,
-            'log', format('%I.%I', audited.recording ->> 'schema', audited.recording ->> 'log'));
+        EXECUTE format('SELECT jsonb_agg(t.%I) FROM %s t WHERE %s', audited.key, audited.relation, audited.condition)
+            INTO keys USING person, audited.name::name;
+        tables := tables || jsonb_build_object('relation', audited.relation, 'keys', keys);
     END LOOP;
     RETURN tables;
 END;
 $$;
 COMMENT ON FUNCTION @private@.audited_rows(uuid) IS
-    'Internal. Returns each audited table in which an erasure overwrites or deletes rows, with its log and the keys of the user''s rows. Volatile.';
+    'Internal. Returns each audited table in which an erasure overwrites or deletes rows, with the keys of the user''s rows. Volatile.';
 
 CREATE OR REPLACE FUNCTION @private@.erase_logged_rows(tables jsonb) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     audited record;
 BEGIN
-    FOR audited IN SELECT t.* FROM jsonb_to_recordset(tables) AS t (relation regclass, log text, keys text[]) LOOP
+    FOR audited IN SELECT t.* FROM jsonb_to_recordset(tables) AS t (relation regclass, keys text[]) LOOP
         BEGIN
             PERFORM community_core.erase_audit_record(audited.relation, k.key) FROM unnest(audited.keys) AS k (key);
         EXCEPTION
-            -- A legal hold refuses the call. maintain() erases the queued entries once the hold is lifted.
+            -- A legal hold refuses the call, even in a trigger. maintain() erases the queued entries once the hold is lifted.
             WHEN object_not_in_prerequisite_state THEN
                 INSERT INTO community_state.postponed_erasure AS p (log, subject, entries)
-                SELECT audited.log::regclass, 'record:' || k.key, array_agg(h.entry::text)
-                FROM unnest(audited.keys) AS k (key), community_core.audit_history(audited.relation, k.key) h GROUP BY k.key
+                SELECT a.name::regclass, 'record:' || k.key, array_agg(h.entry::text)
+                FROM community_core.attachments(audited.relation) a, unnest(audited.keys) AS k (key),
+                     community_core.audit_history(audited.relation, k.key) h
+                WHERE a.engine = 'recording' AND a.table_name = audited.relation::text GROUP BY a.name, k.key
                 ON CONFLICT ON CONSTRAINT postponed_erasure_pkey DO UPDATE SET entries = p.entries || excluded.entries;
             -- The application has chosen a log that cannot be erased, or one of another role.
             WHEN invalid_parameter_value OR insufficient_privilege THEN
@@ -57,7 +76,7 @@ $$;
 COMMENT ON FUNCTION @private@.erase_logged_rows(jsonb) IS
     'Internal. Erases the logged values of the rows that audited_rows has returned, at once or after a legal hold. Volatile.';
 
--- This is a trigger, because a legal hold defers an erasure in a trigger, but refuses a direct call.
+-- This is a trigger, because a legal hold defers erase_audit_subject in a trigger, but refuses a direct call.
 -- Its name sorts after those of the triggers that write to admin_audit_log.
 CREATE OR REPLACE FUNCTION @private@.erase_from_logs() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
