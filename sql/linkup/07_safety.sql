@@ -219,7 +219,7 @@ BEGIN
                                AND (h.expires_at IS NULL OR h.expires_at > excluded.expires_at)
                           THEN h.expires_at ELSE excluded.expires_at END,
         cleared_at = NULL, applied_by_admin = NULL
-    WHERE NOT @schema@.is_on_hold(h.user_id) OR h.state < excluded.state
+    WHERE NOT @schema@.is_on_hold(h.user_id) OR (h.state <> excluded.state AND excluded.state = 'hard_hold')
        OR (h.state = excluded.state AND h.expires_at < excluded.expires_at);
 END;
 $$;

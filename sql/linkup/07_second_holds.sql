@@ -11,6 +11,8 @@ DECLARE
     has_past_end  CONSTANT boolean := has_same_end AND OLD.expires_at <= now();
     has_new_start CONSTANT boolean :=
         NEW.applied_at > OLD.applied_at + interval '1 ms' AND NEW.applied_at >= least(OLD.cleared_at, OLD.expires_at);
+    -- An adopted enum can have its labels in any order.
+    is_harder     CONSTANT boolean := OLD.state = 'none' OR NEW.state = 'hard_hold';
 BEGIN
     -- A client may save the row as it was before release_expired_holds cleared it. That cannot be told
     -- from a second hold with the times of the first, and must not become a hold without an end.
@@ -21,7 +23,7 @@ BEGIN
                   HINT = 'To begin a new hold, set expires_at to its end, or to NULL for a hold without an end.';
     END IF;
     -- Softening a hold that has ended does not begin a new one, unless it gets new times.
-    IF has_new_start OR NEW.state > OLD.state OR NEW.state <> OLD.state AND NOT has_same_end
+    IF has_new_start OR NEW.state <> OLD.state AND (is_harder OR NOT has_same_end)
        OR NEW.expires_at > greatest(OLD.expires_at + interval '1 ms', now()) AND OLD.expires_at IS NOT NULL THEN
         NEW.cleared_at := NULL;
         IF has_past_end THEN
