@@ -125,7 +125,7 @@ impl Answer {
 }
 
 /// The argument of `declare_personal_data` in which a column was given: `column_name`, `exclude`,
-/// `covers` or `dated_by`, respectively. A `Secret` was not given.
+/// `covers` or `dated_by`, respectively. `Secret` is no argument.
 #[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Role {
@@ -182,7 +182,9 @@ impl Entry {
     /// Returns the columns that are excluded by an argument, or stored as secrets.
     pub fn excluded_columns(&self) -> Vec<String> {
         let mut excluded = self.columns_with(Role::Excluded);
-        excluded.extend(self.columns_with(Role::Secret));
+        let mut secrets = self.columns_with(Role::Secret);
+        secrets.retain(|name| !excluded.contains(name));
+        excluded.extend(secrets);
         excluded
     }
 

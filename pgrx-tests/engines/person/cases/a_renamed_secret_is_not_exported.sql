@@ -15,6 +15,7 @@ ALTER TABLE hooks ADD api_token text;
 CALL test.end_refusal('ALTER TABLE hooks RENAME api_token TO ticket');
 ALTER TABLE users RENAME password_hash TO password_digest;
 CALL test.end_refusal('ALTER TABLE users RENAME password_digest TO pw');
+SELECT declare_personal_data('users', 'id');
 SELECT declare_rows('hooks', 'user_id', 'own');
 SELECT test.equal(names, 'id, user_id') FROM test.exported;
 

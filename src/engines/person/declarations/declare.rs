@@ -80,9 +80,11 @@ pub fn declare(table: Oid, mut entry: Entry) {
 }
 
 /// Adds the columns that look like secrets, or did at the previous declaration, to an exported
-/// `entry`. Those that it names itself, as in `covers`, keep their role.
+/// `entry`. Those that it excludes count too, because a later call may omit `exclude`. Those that it
+/// names otherwise, as in `covers`, keep their role.
 fn store_secrets(table: &Table, entry: &mut Entry) {
-    if !entry.exported || entry.holds == Holds::Owned || module_tables::contains(&table.name) {
+    let is_of_module = module_script::is_running() || module_tables::contains(&table.name);
+    if !entry.exported || entry.holds == Holds::Owned || is_of_module {
         return;
     }
     let mut names = secrets::suspects(table.oid, &[]);
@@ -93,7 +95,10 @@ fn store_secrets(table: &Table, entry: &mut Entry) {
         .into_iter()
         .filter(|name| table.column(name).is_some())
     {
-        entry.columns.entry(name).or_insert(vec![Role::Secret]);
+        let roles = entry.columns.entry(name).or_default();
+        if roles.iter().all(|role| *role == Role::Excluded) {
+            roles.push(Role::Secret);
+        }
     }
 }
 
