@@ -57,3 +57,22 @@ CREATE TRIGGER announce AFTER UPDATE ON staff EXECUTE FUNCTION run('INSERT INTO 
 SELECT audit_tables(tables => '{staff, consents}');
 CALL mistake('0', 'UPDATE staff SET pay = 99 WHERE id = 1; INSERT INTO staff VALUES (13, 5); INSERT INTO consents VALUES (13)');
 SELECT test.equal(lines(undo()), 'consents 13 reverted; staff 1 {pay} reverted; staff 13 reverted');
+
+-- The undo writes only a vote. The trigger belongs to a table that two rollups update.
+CREATE TABLE authors (id int PRIMARY KEY, votes int DEFAULT 0, updated_at timestamptz);
+CREATE TABLE poems (id int PRIMARY KEY, author_id int REFERENCES authors, votes int DEFAULT 0);
+CREATE TABLE votes (id int PRIMARY KEY, poem_id int REFERENCES poems);
+CREATE TABLE prizes (paid int);
+INSERT INTO authors VALUES (1);
+INSERT INTO poems VALUES (1, 1);
+INSERT INTO votes VALUES (1, 1);
+INSERT INTO prizes VALUES (0);
+SELECT create_rollup('poems', 'votes', 'count(*)', 'votes'), create_rollup('authors', 'votes', 'sum(votes)', 'poems');
+CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.updated_at := clock_timestamp(); RETURN NEW; END $$;
+CREATE TRIGGER touch BEFORE UPDATE ON authors FOR EACH ROW EXECUTE FUNCTION touch();
+SELECT audit_tables(tables => '{authors, poems, votes}');
+CALL mistake('0', 'DELETE FROM votes');
+SELECT test.equal(state, NULL, 'with a trigger that sets only the time') FROM refusal(undo());
+CREATE TRIGGER pay AFTER UPDATE ON authors FOR EACH ROW WHEN (NEW.votes > OLD.votes) EXECUTE FUNCTION run('UPDATE prizes SET paid = paid + 1');
+CALL mistake('0', 'DELETE FROM votes');
+SELECT test.equal(offer, '{inexact public.prizes}') FROM refusal(undo());

@@ -5,6 +5,7 @@
 //! restores that status. A trigger that counts `photos` adds them to the restored count of their
 //! album. The table's owner can avoid both by disabling the trigger for the call.
 
+use crate::attachment::feature::DerivedData;
 use crate::engines::audit::{Operation, table_name};
 use crate::error::undo as errors;
 use crate::pg::catalog::quote_ident;
@@ -16,7 +17,7 @@ use crate::undo::model::packed_row::PackedRow;
 use crate::undo::model::plan::UndoPlan;
 use crate::undo::model::target::UndoTarget;
 use crate::undo::model::write::{UndoWrite, by_table};
-use pgrx::pg_sys::{self, panic::ErrorReport};
+use pgrx::pg_sys::{self, Oid, panic::ErrorReport};
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
@@ -26,6 +27,27 @@ type Checksums = BTreeMap<(usize, String), u64>;
 /// The application's triggers that some writes can fire.
 #[derive(Default)]
 pub struct FiredTriggers(Vec<ApplicationTrigger>);
+
+/// Returns the tables that rollups update, directly or through other rollups, when the plan is written.
+fn rollup_parents(plan: &UndoPlan) -> Vec<Oid> {
+    let written = by_table(&plan.writes).flat_map(|(table, _)| &plan.targets[table].relatives);
+    let mut children: Vec<_> = written.copied().collect();
+    let mut parents = Vec::new();
+    while let Some(child) = children.pop() {
+        let attachments = plan.catalog.attachments.iter();
+        for one in attachments.filter(|one| one.table.oid == child) {
+            for derived in one.spec.derived_data(&one.table) {
+                if let DerivedData::Column(parent, _) = derived
+                    && !parents.contains(&parent)
+                {
+                    parents.push(parent);
+                    children.push(parent);
+                }
+            }
+        }
+    }
+    parents
+}
 
 impl FiredTriggers {
     pub fn of(plan: &UndoPlan) -> FiredTriggers {
@@ -39,7 +61,10 @@ impl FiredTriggers {
             let events = own.iter().fold(0, |all, write| all | event(write));
             fired.extend(triggers::fired_by(&plan.targets[table].relatives, events));
         }
-        FiredTriggers(fired)
+        let mut fired = FiredTriggers(fired);
+        let parents = triggers::fired_by(&rollup_parents(plan), pg_sys::TRIGGER_TYPE_UPDATE);
+        fired.add(FiredTriggers(parents));
+        fired
     }
 
     pub fn is_empty(&self) -> bool {
