@@ -14,7 +14,43 @@ use crate::pg::transaction::row_lock;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::Oid;
+use std::cell::Cell;
 use std::iter::zip;
+
+/// The protected columns of a new row that have the client's values, because the row conflicts.
+struct KeptKeys {
+    table: Oid,
+    values: Vec<(StoredColumn, Option<String>)>,
+}
+
+backend_state! {
+    /// Passes from the protection's trigger to that of the value rules, which fires next.
+    static KEPT: Cell<Option<KeptKeys>> = Cell::new(None);
+}
+
+/// Notes that `new` may have its values in `columns` only as long as it conflicts with a stored row.
+pub fn keep_keys(table: Oid, columns: &[StoredColumn], new: &TriggerTuple) {
+    let values = columns.iter().map(|&one| (one, new.text(one))).collect();
+    KEPT.set(Some(KeptKeys { table, values }));
+}
+
+/// Returns the numbers of the columns that [`keep_keys`] has noted for `new`, and forgets them.
+pub fn take_kept_keys(table: Oid, new: &TriggerTuple) -> Vec<i16> {
+    let kept = KEPT.take().filter(|kept| kept.table == table);
+    kept.into_iter()
+        .flat_map(|kept| kept.values)
+        .filter(|(column, value)| new.text(*column) == *value)
+        .map(|(column, _)| column.number)
+        .collect()
+}
+
+/// Returns those of `columns` that are in no unique index on which `new` conflicts.
+pub fn keys_without_conflict(table: Oid, columns: &[i16], new: &TriggerTuple) -> Vec<i16> {
+    let conflicts = lock_conflicts(table, columns, new);
+    let mut columns = columns.to_vec();
+    columns.retain(|number| !conflicts.iter().any(|one| one.columns.contains(number)));
+    columns
+}
 
 /// Returns true if `new` conflicts with a stored row of `table` that has the same value in `column`.
 pub fn repeats_stored_value(table: Oid, column: StoredColumn, new: &TriggerTuple) -> bool {
@@ -26,7 +62,7 @@ pub fn repeats_stored_value(table: Oid, column: StoredColumn, new: &TriggerTuple
 
 /// Returns the conflicts of `new` in the unique indexes that include one of `columns`. Their stored
 /// rows are locked, so that no other transaction ends a conflict before PostgreSQL looks for it.
-pub fn lock_conflicts(table: Oid, columns: &[i16], new: &TriggerTuple) -> Vec<Conflict> {
+fn lock_conflicts(table: Oid, columns: &[i16], new: &TriggerTuple) -> Vec<Conflict> {
     loop {
         pgrx::check_for_interrupts!();
         let search = || readable_conflicts(table, new, ConflictSearch::KeysWith(columns));

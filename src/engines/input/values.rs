@@ -73,6 +73,10 @@ pub fn apply<'a>(
         return Ok(new);
     }
 
+    let kept_keys = match old {
+        Some(_) => Vec::new(),
+        None => upsert::take_kept_keys(known.oid, &new),
+    };
     let is_exempt =
         |column: &RuledColumn, new: &_| column.is_exempt(table, known.origin, old.as_ref(), new);
     let mut unnormalized = Vec::new();
@@ -94,6 +98,7 @@ pub fn apply<'a>(
 
     // Normalizing a key column can change the row with which an upsert conflicts. So the remaining
     // exemptions are checked again after each change, and those of invalid values last.
+    let mut is_changed = false;
     loop {
         // PostgreSQL does not check a trigger's value against the column's length and domain, but
         // the type's input function does.
@@ -108,6 +113,10 @@ pub fn apply<'a>(
             break;
         }
         new.replace(&cleaned);
+        is_changed = true;
+    }
+    if is_changed && !kept_keys.is_empty() {
+        require_conflicts(table, &kept_keys, &new);
     }
     for (column, requirement) in invalid {
         if !is_exempt(column, &new) {
@@ -120,6 +129,15 @@ pub fn apply<'a>(
         }
     }
     Ok(new)
+}
+
+/// Raises an error if `new` would be inserted with a client's value in one of the protected `keys`.
+fn require_conflicts(table: &PgRelation, keys: &[i16], new: &TriggerTuple) {
+    if let Some(&number) = upsert::keys_without_conflict(table.oid(), keys, new).first() {
+        let column = lookup::column_name(table.oid(), number).unwrap_or_default();
+        let table = catalog::qualified_name(table);
+        error::raise(error::protect::ended_conflict(&column, &table));
+    }
 }
 
 impl RuledColumn {

@@ -227,9 +227,8 @@ impl ProtectedTable {
         // key can end the conflict of another, so search until all remaining ones conflict.
         while !keys.is_empty() {
             let numbers: Vec<_> = keys.iter().map(|(stored, _)| stored.number).collect();
-            let conflicts = upsert::lock_conflicts(self.tables[0], &numbers, new);
-            let has_conflict = |number| conflicts.iter().any(|one| one.columns.contains(&number));
-            let unknown = keys.extract_if(.., |(stored, _)| !has_conflict(stored.number));
+            let free = upsert::keys_without_conflict(self.tables[0], &numbers, new);
+            let unknown = keys.extract_if(.., |(stored, _)| free.contains(&stored.number));
             let unknown: Vec<_> = unknown.collect();
             if unknown.is_empty() {
                 break;
@@ -237,11 +236,13 @@ impl ProtectedTable {
             new.replace(&unknown);
         }
 
-        // A later trigger can end the conflict, so the AFTER trigger must look for these values.
+        let keys: Vec<_> = keys.into_iter().map(|(stored, _)| stored).collect();
         if !self.has_later_trigger {
-            return;
+            return upsert::keep_keys(self.tables[0], &keys, new);
         }
-        for (stored, _) in keys {
+
+        // A later trigger can end the conflict, so the AFTER trigger must look for these values.
+        for stored in keys {
             if !self.has_key_check {
                 let name = lookup::column_name(self.tables[0], stored.number).unwrap_or_default();
                 error::raise(errors::unchecked_conflict(&name, &self.name));
