@@ -107,8 +107,8 @@ fn add_embedded(base: &Path, embedded: &Dir, wanted: &Path, files: &mut Files) {
         match entry {
             DirEntry::Dir(inner) => add_embedded(base, inner, wanted, files),
             DirEntry::File(file) if folder.starts_with(wanted) => {
-                let text = String::from_utf8_lossy(file.contents());
-                files.insert(base.join(file.path()), text.into_owned());
+                let path = base.join(file.path());
+                files.extend(file.contents_utf8().map(|text| (path, text.to_owned())));
             }
             DirEntry::File(_) => {}
         }

@@ -27,6 +27,7 @@ pub mod row_set;
 pub mod sent_rows;
 pub mod spool;
 pub mod stored_jsonb;
+pub mod text_array;
 pub mod transition_tables;
 pub mod typed_datum;
 pub mod unique_conflict;

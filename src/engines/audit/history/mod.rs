@@ -40,6 +40,7 @@ use crate::pg::query::Snapshot;
 use crate::pg::rows::jsonb_text::JsonbText;
 use crate::pg::rows::materialized;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
+use crate::pg::rows::text_array::TextArray;
 use crate::pg::utf8::Utf8;
 use audited_row::AuditedRow;
 use feed::{Feed, FeedRequest};
@@ -59,7 +60,7 @@ fn audit_history(
         name!(changed_at, Option<TimestampWithTimeZone>),
         name!(actor, Option<String>),
         name!(operation, String),
-        name!(changed_columns, Vec<String>),
+        name!(changed_columns, TextArray),
         name!(old_data, Option<StoredJsonb>),
         name!(new_data, Option<StoredJsonb>),
         name!(transaction_id, Option<String>),
@@ -73,7 +74,7 @@ fn audit_history(
         let word = change.operation_name().to_owned();
         // Only an undo needs the mark of JSON's null, which `reading/image.rs` describes.
         let images = [change.old, change.new].map(|one| one.map(StoredJsonb::without_empty_key));
-        let columns = StoredJsonb::differing_keys(&images);
+        let columns = TextArray(StoredJsonb::differing_keys(&images));
         let [old, new] = images;
         let origin = Rc::unwrap_or_clone(change.origin);
         (

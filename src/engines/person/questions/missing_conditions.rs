@@ -67,7 +67,7 @@ pub fn findings() -> Vec<Finding> {
         return Vec::new();
     }
 
-    let mut links = map::links();
+    let mut links = map::shared_links().to_vec();
     links.retain(|link| {
         link.lacks_condition && link.entry.condition.is_none() && link.table.is_owned_by_caller()
     });
