@@ -25,7 +25,7 @@ pub fn last_number(table: Oid, text: &str) -> Option<i64> {
             if has_text_and_number(index) {
                 number = Some(scan_backwards(table, index, text));
             }
-            pg_sys::index_close(index, LOCK);
+            pg_sys::index_close(index, pg_sys::NoLock as LOCKMODE);
         }
         pg_sys::table_close(table, pg_sys::NoLock as LOCKMODE);
         number

@@ -35,6 +35,7 @@ use crate::pg::catalog::{self, quote_literal};
 use crate::pg::query::record::{Record, jsonb_text};
 use crate::pg::query::{Snapshot, Statement};
 use crate::pg::rows::stored_jsonb::StoredJsonb;
+use crate::pg::transaction::table_lock;
 use crate::text::template;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
@@ -93,9 +94,8 @@ impl HistoryReader {
     /// Returns the cached reader for the table's current log. If `log` is another one, which the
     /// table used earlier, returns an uncached reader for that.
     pub fn of(table: Oid, log: Option<Oid>) -> Rc<HistoryReader> {
-        // Locking the table processes pending invalidation messages, which evict an outdated
-        // reader.
-        drop(catalog::open(table));
+        // This evicts an outdated reader.
+        table_lock::wait_for_migration(table);
         if log.is_some() && log != audited_tables::current_log(table) {
             return HistoryReader::new(table, log, &[]).into();
         }
