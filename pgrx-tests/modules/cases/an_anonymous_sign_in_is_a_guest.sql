@@ -12,6 +12,8 @@ CREATE TABLE test.writes AS SELECT unnest(ARRAY[
     $$INSERT INTO founders.expert_listings (expertise_type, title, description) VALUES ('legal', 'Law', 'Help')$$,
     'SELECT founders.request_connection(test.id(2))', 'SELECT founders.block_member(test.id(2))', 'SELECT founders.record_checkin()',
     $$INSERT INTO forum.community_posts (id, content) VALUES (test.id(1), 'Hello')$$,
+    'INSERT INTO forum.community_post_likes (post_id) VALUES (test.id(1))',
+    $$INSERT INTO forum.community_post_replies (post_id, content) VALUES (test.id(1), 'Hello')$$,
     $$INSERT INTO forum.resource_ratings (resource_id, rating) VALUES (test.id(1), 5)$$,
     'SELECT forum.start_goal(test.id(1))', 'SELECT forum.record_visit()', $$SELECT forum.change_name('Heron')$$,
     'SELECT forum.delete_post(test.id(1))', $$SELECT forum.restore_content('post', test.id(1))$$,
@@ -46,4 +48,6 @@ SELECT test.fails('SELECT forum.download_resource(test.id(1))', '22023', 'email 
 SELECT test.equal(forum.download_resource(test.id(1), 'grace@example.org'), 'https://example.org/a.pdf');
 
 SELECT test.equal(string_agg(policyname, ' '), NULL, 'policies that take an anonymous sign-in for a member') FROM pg_policies
-WHERE schemaname IN ('founders', 'forum', 'tenancy') AND concat(qual, with_check) ~ 'auth\.uid(?!\(\) AS uid\)\) AND \(NOT community_core.is_anonymous_guest)';
+WHERE schemaname IN ('founders', 'forum', 'tenancy') AND concat(qual, with_check) ~ 'auth\.uid'
+  -- These need a post that the caller can read, and are among the writes above.
+  AND policyname NOT IN ('community_post_likes_insert_own', 'community_post_replies_insert_own');
