@@ -32,5 +32,5 @@ impl IntoDatum for TextArray {
 
 // SAFETY: `into_datum` returns a `text[]`.
 unsafe impl SqlTranslatable for TextArray {
-    sql_type!(TextArray, "text[]");
+    sql_type!(TextArray, "TEXT[]");
 }
