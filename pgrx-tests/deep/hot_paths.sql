@@ -57,6 +57,7 @@ SELECT test.equal(count(*), 3) FROM scores;
 SELECT benchmark_table('table_scores', 'users', subject => 'id', value => 'id % 100 + 1', consent => 'email IS NOT NULL', dimensions => '{team}');
 SELECT test.equal(count(*), 3) FROM table_scores;
 SELECT test.equal(count(*), 3) FROM benchmark_once('SELECT id AS subject, score AS value, true AS consent, team FROM users', '{team}');
+SELECT set_option('audit_log', 'erase_after', '0');
 DELETE FROM consents WHERE user_id = 5;
 DELETE FROM users WHERE id = 5;
 SELECT test.equal(count(*), 0) FROM verify_erasure('users', '5', '{u5@example.org}');
