@@ -48,6 +48,10 @@ SELECT test.fails('SELECT forum.download_resource(test.id(1))', '22023', 'email 
 SELECT test.equal(forum.download_resource(test.id(1), 'grace@example.org'), 'https://example.org/a.pdf');
 
 SELECT test.equal(string_agg(policyname, ' '), NULL, 'policies that take an anonymous sign-in for a member') FROM pg_policies
-WHERE schemaname IN ('founders', 'forum', 'tenancy') AND concat(qual, with_check) ~ 'auth\.uid'
-  -- These need a post that the caller can read, and are among the writes above.
-  AND policyname NOT IN ('community_post_likes_insert_own', 'community_post_replies_insert_own');
+WHERE schemaname IN ('founders', 'forum', 'tenancy') AND concat(qual, with_check) ~ 'auth\.uid(?!\(\) AS uid\)\) AND \(NOT \( SELECT community_core.is_anonymous_guest)';
+
+-- The application lets everybody read the posts.
+RESET ROLE;
+CREATE POLICY public_posts ON forum.community_posts FOR SELECT TO authenticated USING (true);
+SET ROLE authenticated;
+SELECT test.fails(statement, '42501') FROM test.writes WHERE statement ~ 'community_post_(likes|replies)';
