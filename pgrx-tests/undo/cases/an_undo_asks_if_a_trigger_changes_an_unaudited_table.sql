@@ -76,3 +76,9 @@ SELECT test.equal(state, NULL, 'with a trigger that sets only the time') FROM re
 CREATE TRIGGER pay AFTER UPDATE ON authors FOR EACH ROW WHEN (NEW.votes > OLD.votes) EXECUTE FUNCTION run('UPDATE prizes SET paid = paid + 1');
 CALL mistake('0', 'DELETE FROM votes');
 SELECT test.equal(offer, '{inexact public.prizes}') FROM refusal(undo());
+
+-- Without the entry of its new time, nothing in the log leads to that table.
+DROP TRIGGER touch ON authors;
+INSERT INTO votes VALUES (2, 1);
+CALL mistake('0', 'DELETE FROM votes');
+SELECT test.equal(offer, '{inexact public.prizes}') FROM refusal(undo());
