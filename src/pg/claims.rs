@@ -1,5 +1,5 @@
 //! Reads the setting `request.jwt.claims`, which PostgREST and Supabase fill. A malformed claim
-//! makes the request anonymous. It is never an error and never another person.
+//! makes the request anonymous, and never selects another person.
 
 use pgrx::{Uuid, pg_sys};
 use serde_json::{Map, Value};
@@ -9,6 +9,9 @@ use std::ffi::CStr;
 /// Longer claims are treated as if the setting were missing. Parsed, they would take many times
 /// their size.
 const MOST_BYTES: usize = 1024 * 1024;
+
+/// The keys, in lower case and without underscores, that applications write in place of `sub`.
+const USER_KEYS: [&str; 7] = ["actor", "actorid", "id", "subject", "uid", "user", "userid"];
 
 /// Returns the id of the signed-in user: the claim `sub`, if it is a uuid.
 pub fn user() -> Option<Uuid> {
@@ -35,13 +38,23 @@ pub fn subject() -> Option<String> {
     }
 }
 
-/// Checks whether the setting has a text that is no JSON object, or an object that lacks `sub` by
-/// mistake. The claims of a guest or a service are empty or have `role`.
+/// Checks whether the setting is meant to identify a user, but does not: it is no JSON object, its
+/// `sub` is no id, or it has a key such as `user_id` instead. Claims with `role` come from a token,
+/// which need not have a `sub`.
 pub fn are_malformed() -> bool {
-    let is_sound = |claims: Map<String, Value>| {
-        claims.is_empty() || claims.contains_key("sub") || claims.contains_key("role")
+    let Some(text) = claims_text().filter(|text| !text.trim().is_empty()) else {
+        return false;
     };
-    claims_text().is_some_and(|text| !text.trim().is_empty() && !parse(text).is_some_and(is_sound))
+    let Some(claims) = parse(text) else {
+        return true;
+    };
+
+    let is_user_key = |key: &String| USER_KEYS.contains(&&*key.replace('_', "").to_lowercase());
+    match claims.get("sub") {
+        Some(Value::String(_) | Value::Number(_) | Value::Null) => false,
+        Some(Value::Bool(_) | Value::Array(_) | Value::Object(_)) => true,
+        None => !claims.contains_key("role") && claims.keys().any(is_user_key),
+    }
 }
 
 /// Returns the claims as an object, if they are one that jsonb can hold.

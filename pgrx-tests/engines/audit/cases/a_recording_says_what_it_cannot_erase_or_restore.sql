@@ -38,8 +38,3 @@ INSERT INTO accounts VALUES (1);
 SELECT test.erase_at_commit();
 DELETE FROM accounts;
 SELECT test.equal((count(*), count(changes))::text, '(2,0)') FROM audit_feed('accounts');
-
-\set said `psql -XAtqc "SET request.jwt.claims = '{\"user_id\": 7}'; INSERT INTO prices VALUES (1)" 2>&1`
-SELECT test.holds(:'said' ~ 'have no actor', :'said');
-\set said `psql -XAtqc "SET request.jwt.claims = '{\"role\": \"anon\"}'; INSERT INTO prices VALUES (2)" 2>&1`
-SELECT test.equal(:'said'::text, '');

@@ -35,7 +35,7 @@ use crate::pg::{claims, retention_write};
 use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::ffi::CStr;
 use std::ops::ControlFlow;
 use std::rc::Rc;
@@ -71,8 +71,6 @@ impl Cacheable for Recorder {
 
 backend_state! {
     static RECORDERS: &'static TriggerCache<Recorder> = TriggerCache::leak();
-    /// The session has been warned of malformed `request.jwt.claims`, and is not warned again.
-    static IS_WARNED: Cell<bool> = const { Cell::new(false) };
     /// While [`record`] inserts entries: the log, and the values to mark as erasable. This passes
     /// them to the log's own trigger `audit_append`, which does not know the audited table.
     static WRITING: RefCell<Option<(Oid, Rc<ErasableColumns>)>> = const { RefCell::new(None) };
@@ -101,13 +99,9 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
     });
 
     let user = claims::user();
-    if user.is_none()
-        && !IS_WARNED.get()
-        && recorder.inputs.entry_sql.has_actors()
-        && claims::are_malformed()
-    {
-        IS_WARNED.set(true);
-        error::audit::malformed_claims(&catalog::qualified_name(table)).report(PgLogLevel::WARNING);
+    if user.is_none() && recorder.inputs.entry_sql.has_actors() && claims::are_malformed() {
+        let table = catalog::qualified_name(table);
+        error::raise(error::audit::malformed_claims(&table));
     }
 
     let before = WRITING.replace(Some((recorder.log, recorder.erasable.clone())));
