@@ -8,6 +8,7 @@
 use super::stored_rule_updates;
 use crate::attachment::stored_rules;
 use crate::attachment::table::Table;
+use crate::engines::audit::tables::stopped;
 use crate::engines::benchmark::brackets::migrations as bracket_views;
 use crate::engines::benchmark::setup::predecessors;
 use crate::pg::catalog::lookup;
@@ -51,6 +52,7 @@ pub fn end(event: &DdlEvent) {
         && let Some(command) = event.command()
     {
         bracket_views::follow_column_rename(&command);
+        stopped::follow_column_rename(&command);
     }
 
     let renamed = before.into_iter().filter_map(|former| {

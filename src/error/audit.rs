@@ -235,9 +235,9 @@ errors! {
     switch_while_off(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot change the option record of {table} while a trigger of its recording is missing or disabled",
         "Call community_core.audit_changes({table}) first." quoting table;
-    malformed_claims(table: &str) ERRCODE_WARNING,
-        "the entries about {table} have no actor, because request.jwt.claims is not a JSON object with the key \"sub\"",
-        "Set it to an object such as {{\"sub\": \"7\"}}. This session gets no further warning.";
+    malformed_claims(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "cannot log who changes {table}: request.jwt.claims is not a JSON object with the user's id in the key \"sub\"",
+        "Set it to an object such as {{\"sub\": \"7\"}}, where sub is null if no user acts.";
     audited_log(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "cannot audit {table}, because it belongs to an audit log, and the copies of its entries could not be erased",
         "Pass one of your own tables as the table to audit. community_core.verify_audit detects changes to a log.";
@@ -283,9 +283,6 @@ errors! {
     late_exclusion(table: &str, columns: &str) ERRCODE_WARNING,
         "older entries of {table} keep any recorded values of {columns}",
         "If these are secrets, follow \"A secret is in the log\" in docs/runbook.md.";
-    excluded_column_gone(table: &str, column: &str) ERRCODE_WARNING,
-        "an earlier recording of {table} excluded column \"{column}\", which does not exist",
-        "If the column was renamed, repeat the call with its new name in exclude.";
     still_recording(log: &str, table: &str) ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST,
         "audit log {log} still records table {table}",
         "Call community_core.stop_audit_changes({table}) first." quoting table;

@@ -7,16 +7,21 @@
 //! A recording is a table's audit triggers, and [`Privacy`] holds its exclusions. These outlive the
 //! triggers in `community_state.rule`, and in the note (metadata in the log) that is written when
 //! the recording ends: when it is stopped, a trigger is disabled or dropped, or the table is
-//! dropped.
+//! dropped. If `pin` is renamed after that, the table's trigger `community_core_options` stores the
+//! new name until auditing restarts.
 
 use crate::attachment::table::Table;
-use crate::attachment::{store, stored_rules};
+use crate::attachment::{options, store, stored_rules};
 use crate::engines::audit::log::OpenLog;
 use crate::engines::audit::log::note::{Note, NoteEvent};
 use crate::engines::audit::reading::names::{self, TableAlias};
-use crate::engines::audit::spec::{Privacy, Recording};
+use crate::engines::audit::spec::{Privacy, Recording, add_missing};
 use crate::pg::catalog::{Column, columns, lookup};
+use pgrx::pg_sys::Oid;
 use std::cell::OnceCell;
+
+/// The internal option that has the new names of excluded columns, as a JSON array.
+const RENAMED: &str = "renamed_exclusions";
 
 pub struct EarlierRecordings {
     logs: Vec<Vec<Note>>,
@@ -36,18 +41,16 @@ impl EarlierRecordings {
     /// Returns the latest note in the current user's logs that the table's recording was started,
     /// stopped or disabled.
     pub fn last_start_or_stop(&self, table: &Table) -> Option<&NoteEvent> {
-        let logs = self.logs.iter();
-        let switches = logs.filter_map(|notes| names::last_start_or_stop(notes, table));
-        Some(&switches.max_by_key(|note| note.at)?.event)
+        last_start_or_stop(&self.logs, table)
     }
 
-    /// Returns the exclusions with which a new recording of `table` starts: those stored under its
-    /// name, and those of its own last recording. If it has had none, it counts as a copy of each
-    /// table whose column names it all has, and gets their exclusions too.
+    /// Returns the exclusions with which a new recording of `table` starts, which are the
+    /// [`remembered`] ones. If it has had no recording, it counts as a copy of each table whose
+    /// column names it all has, and gets their exclusions too.
     pub fn inherited(&self, table: &Table) -> Privacy {
-        let mut all = under_name(self.logs.iter().map(Vec::as_slice), table);
-        if let Some((_, own)) = self.last_start_or_stop(table).and_then(NoteEvent::privacy) {
-            all.add(own);
+        let mut all = remembered(&self.logs, table);
+        let last = self.last_start_or_stop(table);
+        if last.and_then(NoteEvent::privacy).is_some() {
             return all;
         }
 
@@ -83,6 +86,41 @@ impl EarlierRecordings {
         });
         originals.collect()
     }
+}
+
+fn last_start_or_stop<'n>(logs: &'n [impl AsRef<[Note]>], table: &Table) -> Option<&'n NoteEvent> {
+    let logs = logs.iter().map(AsRef::as_ref);
+    let switches = logs.filter_map(|notes| names::last_start_or_stop(notes, table));
+    Some(&switches.max_by_key(|note| note.at)?.event)
+}
+
+/// Returns the exclusions of a table without audit triggers: those stored under its name, those of
+/// its own last recording, and the names that these columns have been given since.
+pub fn remembered(logs: &[impl AsRef<[Note]>], table: &Table) -> Privacy {
+    let mut all = under_name(logs.iter().map(AsRef::as_ref), table);
+    if let Some((_, own)) = last_start_or_stop(logs, table).and_then(NoteEvent::privacy) {
+        all.add(own);
+    }
+    add_missing(&mut all.exclude, &renamed(table.oid));
+    all
+}
+
+fn renamed(table: Oid) -> Vec<String> {
+    let stored = options::stored(table, RENAMED);
+    stored.map_or_else(Vec::new, |text| {
+        serde_json::from_str(&text).unwrap_or_default()
+    })
+}
+
+pub fn remember_renamed(table: Oid, column: &str) {
+    let mut names = renamed(table);
+    names.push(column.to_owned());
+    options::store_without_hook(table, RENAMED, Some(serde_json::json!(names).to_string()));
+}
+
+/// Call this once the table has audit triggers again, which follow renames themselves.
+pub fn forget_renamed(table: Oid) {
+    options::store_without_hook(table, RENAMED, None);
 }
 
 /// Merges the exclusions of tables that have had the name of `table`, such as a dropped `users`:

@@ -1,4 +1,5 @@
-//! Keeps a table skipped by `audit_tables` when it is renamed, or loaded from a schema dump.
+//! Keeps a table skipped by `audit_tables` when it is renamed, or loaded from a schema dump. Also
+//! keeps its columns excluded when they are renamed.
 //!
 //! After `skip => '{sessions}'` or `stop_audit_changes`, the table has no audit trigger. A note
 //! (metadata in the audit log) records its name. So a rename needs a note too, or the next
@@ -12,13 +13,17 @@
 use super::shared_log;
 use crate::attachment::table::Table;
 use crate::attachment::{options, store};
-use crate::engines::audit::log::Log;
-use crate::engines::audit::log::note::{self, NoteEvent};
+use crate::engines::audit::log::note::{self, Note, NoteEvent};
 use crate::engines::audit::log::sealing::seal;
+use crate::engines::audit::log::{Log, OpenLog, access};
 use crate::engines::audit::reading::names::{self, TableAlias};
+use crate::engines::audit::recording::exclusions;
 use crate::engines::audit::spec::Recording;
+use crate::pg::catalog::lookup::{self, RelationName};
+use crate::pg::catalog::scan;
 use crate::pg::query::Snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use crate::pg::trees::ddl_command::DdlCommand;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 
@@ -41,17 +46,8 @@ pub fn unmark(table: Oid) {
 /// after the statement.
 pub fn follow_renames(mut renamed: Vec<[Table; 2]>) {
     renamed.retain(|[_, now]| !store::has::<Recording>(now.oid));
-    let schemas: BTreeSet<_> = renamed
-        .iter()
-        .flatten()
-        .map(|table| &table.name.schema)
-        .collect();
-    let logs = schemas.into_iter().flat_map(|schema| {
-        shared_log::in_use(schema)
-            .into_iter()
-            .chain(shared_log::default(schema))
-    });
-    let logs: BTreeSet<_> = logs.map(|log| log.to_u32()).collect();
+    let schemas = renamed.iter().flatten().map(|table| &table.name.schema);
+    let logs = logs_of(schemas.collect());
 
     // Skip a log that may be halfway through a move to another schema: its hash chain table
     // `<log>_seal` or `<log>_head` is missing, or the statement renamed only the log or those two.
@@ -61,15 +57,8 @@ pub fn follow_renames(mut renamed: Vec<[Table; 2]>) {
                 .iter()
                 .all(|[_, now]| log.tables().contains(&now.oid))
     };
-    for log in logs
-        .into_iter()
-        .filter_map(|log| Log::look_up(log.into()).ok())
-        .filter(|log| is_whole(log))
-    {
-        // Treat a damaged log as having no notes. It must not block the rename of a table that it
-        // may never have audited.
-        let notes =
-            attempt_unless_locked(|| Snapshot::Latest.run(|| note::all(&log))).unwrap_or_default();
+    for log in logs.into_iter().filter(|log| is_whole(log)) {
+        let notes = readable_notes(&log);
         for [former, now] in &renamed {
             let last = names::last_start_or_stop(&notes, former).map(|note| &note.event);
             if matches!(last, Some(NoteEvent::RecordingStopped { .. }))
@@ -81,4 +70,47 @@ pub fn follow_renames(mut renamed: Vec<[Table; 2]>) {
             }
         }
     }
+}
+
+/// Passes the exclusion of a column on to its new name, in each table that the statement has
+/// changed and that has no audit triggers to do so.
+pub fn follow_column_rename(command: &DdlCommand) {
+    let Some([old, new]) = &command.renamed_column else {
+        return;
+    };
+    let tables = command.relations().flat_map(scan::with_descendants);
+    let mut tables: Vec<_> = tables.filter_map(Table::of).collect();
+    tables.retain(|table| lookup::is_table(table.oid) && !store::has::<Recording>(table.oid));
+
+    let logs = logs_of(tables.iter().map(|table| &table.name.schema).collect());
+    let notes: Vec<_> = logs.iter().map(|log| readable_notes(log)).collect();
+    for table in &tables {
+        if exclusions::remembered(&notes, table).excludes(old) {
+            exclusions::remember_renamed(table.oid, new);
+        }
+    }
+}
+
+/// Returns the logs that may have notes about the tables of these schemas.
+fn logs_of(schemas: BTreeSet<&String>) -> Vec<OpenLog> {
+    if schemas.is_empty() {
+        return Vec::new();
+    }
+    let mut logs = access::owned(None);
+    logs.retain(|log| RelationName::of(*log).is_some_and(|name| schemas.contains(&name.schema)));
+    for schema in schemas {
+        logs.extend(shared_log::in_use(schema));
+        logs.extend(shared_log::default(schema));
+    }
+
+    logs.sort_by_key(|log| log.to_u32());
+    logs.dedup();
+    let opened = logs.into_iter().filter_map(|log| Log::look_up(log).ok());
+    opened.collect()
+}
+
+/// Returns no notes for a damaged log, which must not block the rename of a table that it may never
+/// have audited.
+fn readable_notes(log: &Log) -> Vec<Note> {
+    attempt_unless_locked(|| Snapshot::Latest.run(|| note::all(log))).unwrap_or_default()
 }
