@@ -44,7 +44,7 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
         // directions. Django needs both rows, but that error's hint suggests merging or deleting
         // them.
         if is_new {
-            existing_rows::refuse_symmetry(&table, pair, &less);
+            existing_rows::refuse_directions(&table, pair, &less);
         }
         existing_rows::inspect(&table, pair, &less, is_new);
         if is_new {

@@ -2,7 +2,7 @@
 //! (2, 1) into (1, 2). Reports rows that prevent this, and columns whose meaning it may change.
 
 use super::setup::is_ordered;
-use super::sides::{directed_columns, names_a_side, other_columns};
+use super::sides::{directed_columns, has_direction, names_a_side, other_columns};
 use super::spec::CanonicalPair;
 use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
@@ -122,27 +122,29 @@ pub fn warn_of_sides(table: &Table, pair: &CanonicalPair) {
     }
 }
 
-/// Refuses a table that looks like the one that Django creates for `ManyToManyField("self")`.
-/// Django searches only one of the two columns, so it needs a row for each direction. A CHECK on
-/// both ids shows that the table is the application's own.
-pub fn refuse_symmetry(table: &Table, pair: &CanonicalPair, less: &str) {
+/// Refuses a table that seems to need a row for each direction: one of blocks or follows, or the one
+/// that Django creates for `ManyToManyField("self")`, of which it searches only one column. A CHECK
+/// on the order of the ids overrules both guesses.
+pub fn refuse_directions(table: &Table, pair: &CanonicalPair, less: &str) {
+    let Some((low, high)) = table.column(&pair.low).zip(table.column(&pair.high)) else {
+        return;
+    };
+    let name = table.name.to_string();
+    let [first, second] = [&pair.low, &pair.high].map(|column| quote_ident(column));
+    let order = format!("{first} {less} {second}");
+
     let are_djangos = |from: &str, to: &str| {
         let rest = from.strip_prefix("from_");
         rest.is_some() && rest == to.strip_prefix("to_")
     };
     if (are_djangos(&pair.low, &pair.high) || are_djangos(&pair.high, &pair.low))
         && other_columns(table, pair) == ["id"]
-        && let Some((low, high)) = table.column(&pair.low).zip(table.column(&pair.high))
         && !table.has_check_on(&[&low, &high])
     {
-        let order = format!(
-            "{} {less} {}",
-            quote_ident(&low.name),
-            quote_ident(&high.name)
-        );
-        error::raise(errors::symmetrical_relation(
-            &table.name.to_string(),
-            &order,
-        ));
+        error::raise(errors::symmetrical_relation(&name, &order));
+    }
+
+    if has_direction(pair) && !is_ordered(table, &pair.low, &pair.high) {
+        error::raise(errors::directed_ids(&name, &first, &second, less));
     }
 }

@@ -8,6 +8,19 @@ use crate::text::secret;
 use pgrx::pg_sys::{DATEOID, TIMESTAMPOID, TIMESTAMPTZOID};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The beginnings of the words for what one person does to another.
+const ACTIONS: [&str; 7] = [
+    "block", "follow", "invit", "like", "mute", "request", "subscrib",
+];
+
+/// Checks whether the names of the ids give the two people different roles, as `blocker_id` and
+/// `blocked_id` do.
+pub fn has_direction(pair: &CanonicalPair) -> bool {
+    let marks = &words_and_numbers(&pair.low) ^ &words_and_numbers(&pair.high);
+    let is_action = |mark: &String| ACTIONS.iter().any(|action| mark.starts_with(action));
+    marks.iter().any(is_action)
+}
+
 /// Returns true if `column` contains a word or number, other than `id`, that occurs in the name of
 /// exactly one of the pair's ids.
 pub fn names_a_side(column: &str, pair: &CanonicalPair) -> bool {
