@@ -9,6 +9,7 @@
 
 use super::cause::{BypassedTriggers, Cause};
 use super::feature::{Engine, FeatureSpec};
+use super::problem::ProblemCollector;
 use super::store::{self, Attachment};
 use super::table::Table;
 use super::{module_script, stored_rules};
@@ -19,6 +20,7 @@ use crate::pg::query::{self, Snapshot};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::{Oid, panic::ErrorReport};
 use serde::de::DeserializeOwned;
+use std::cmp::Reverse;
 
 const SUBSCRIPTIONS: &str = "
 SELECT DISTINCT s.oid, s.subname::text FROM pg_subscription_rel r JOIN pg_subscription s ON s.oid = r.srsubid
@@ -114,29 +116,41 @@ fn was_created_here(part: &Attachment, subscription: &Subscription) -> bool {
 }
 
 /// Refuses a new feature with row triggers if an inheritance child lacks it. Even an UPDATE of the
-/// table itself fires only the child's row triggers for the child's rows. TimescaleDB copies row
-/// triggers to its chunks.
+/// table itself fires only the child's row triggers for the child's rows.
 pub fn refuse_children<K: FeatureSpec + DeserializeOwned>(table: Oid) {
-    if lookup::is_partitioned(table) {
-        return;
-    }
-
-    let mut children = scan::with_descendants(table);
-    children.retain(|child| *child != table && !store::has::<K>(*child));
-    // A child is usually newer than its parent, and must get the feature before it.
-    children.sort_by_key(|child| child.to_u32());
-    let mut names = children.into_iter().filter_map(RelationName::of);
-    if let Some(child) = names.rfind(|name| !name.schema.starts_with("_timescaledb"))
+    if let Some(refusal) = children_without::<K>(table).next()
         && store::is_new::<K>(table)
     {
-        let table = Table::existing(table).name.to_string();
-        let feature = K::engine().noun;
-        error::raise(errors::child_without_feature(
-            feature,
-            &table,
-            &child.to_string(),
-        ));
+        error::raise(refusal);
     }
+}
+
+/// Rejects a migration that adds such a child. `status()` gets its report from [`causes`] instead.
+pub fn expect_covered_children<K: FeatureSpec>(check: &mut ProblemCollector) {
+    if !check.wants_warnings {
+        for refusal in children_without::<K>(check.table.oid) {
+            check.refuse(refusal);
+        }
+    }
+}
+
+/// Returns an error for each inheritance child that lacks feature `K`. TimescaleDB copies row
+/// triggers to its chunks.
+fn children_without<K: FeatureSpec>(table: Oid) -> impl Iterator<Item = ErrorReport> {
+    let mut children = Vec::new();
+    if !lookup::is_partitioned(table) {
+        children = scan::with_descendants(table);
+    }
+    children.retain(|child| *child != table && !store::has::<K>(*child));
+    // A child is usually newer than its parent, and must get the feature before it.
+    children.sort_by_key(|child| Reverse(child.to_u32()));
+
+    let names = children.into_iter().filter_map(RelationName::of);
+    let names = names.filter(|name| !name.schema.starts_with("_timescaledb"));
+    names.map(move |child| {
+        let table = Table::existing(table).name.to_string();
+        errors::child_without_feature(K::engine().noun, &table, &child.to_string())
+    })
 }
 
 /// Warns in a create call. A module's script stays silent, because `status()` reports its tables.

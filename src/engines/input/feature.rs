@@ -11,7 +11,7 @@ use crate::attachment::problem::ProblemCollector;
 use crate::attachment::stored_rules::definitions;
 use crate::attachment::table::Table;
 use crate::attachment::trigger::TriggerDefinition;
-use crate::attachment::{module_script, store};
+use crate::attachment::{bypass, module_script, store};
 use crate::error::input as errors;
 use crate::pg::rows::value::TypeFamily;
 use std::collections::BTreeMap;
@@ -64,6 +64,7 @@ impl FeatureSpec for ValueRules {
     }
 
     fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
+        bypass::expect_covered_children::<Self>(check);
         for (name, rule) in &self.columns {
             let column = check.table.column(name)?;
             if !ValueRule::read(rule)?.fits(TypeFamily::of(column.base_type)) {

@@ -4,6 +4,7 @@
 use super::key_check::{self, INITIAL_TRIGGER};
 use super::order::{self, FIRST_TRIGGER, TRIGGER};
 use super::spec::Protection;
+use crate::attachment::bypass;
 use crate::attachment::feature::{Engine, FeatureHooks, FeatureSpec};
 use crate::attachment::literal::{document, text_array};
 use crate::attachment::names::NameResolver;
@@ -81,6 +82,7 @@ impl FeatureSpec for Protection {
     /// insert the default, so their INSERTs would fail. Never raises an error: any type can be
     /// protected, and PostgreSQL itself protects a generated column.
     fn find_problems(&self, check: &mut ProblemCollector) -> Option<()> {
+        bypass::expect_covered_children::<Self>(check);
         if !check.wants_warnings {
             return Some(());
         }

@@ -15,11 +15,14 @@ SELECT test.fails(call, '55000', 'same call for public.old_users first') FROM ro
 SELECT replace(call, 'users', 'old_users'), call FROM row_calls \gexec
 ROLLBACK;
 
--- These features and a benchmark are accepted if they are older than the child.
+-- A child that an earlier release accepted keeps neither these features nor a benchmark from being repaired.
 DROP TABLE old_users;
 SELECT benchmark_table('pay', 'users', 'id', 'pay', 'shares');
 TABLE row_calls \gexec
+SET community_core.follow_ddl = off;
 CREATE TABLE old_users () INHERITS (users);
+RESET community_core.follow_ddl;
+ALTER TABLE users ADD note text;
 CREATE TABLE calls AS SELECT unnest(ARRAY[
     $$audit_changes('users')$$, $$benchmark_table('pay', 'users', 'id', 'pay', 'shares')$$,
     $$protect_columns('users', immutable => '{name}')$$, $$create_value_rules('users', '{"name": "text 20"}')$$,
