@@ -11,18 +11,19 @@ use super::names::{NameHistory, NameResolver};
 use super::problem::{Problem, ProblemCollector, ProblemLevel};
 use super::store::{self, Attachment};
 use super::table::Table;
-use super::{bypass, module_script, trigger};
+use super::{bypass, trigger};
 use crate::error;
 use crate::pg::catalog::citus;
 use crate::pg::catalog::lookup::{self, RelationName};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::{Oid, panic::ErrorReport};
+use serde::de::DeserializeOwned;
 
 /// Raises the first error that keeps `spec` from working on the table, and warns of lesser
 /// problems.
-pub fn require_valid<K: FeatureSpec>(table: Oid, spec: &K) {
+pub fn require_valid<K: FeatureSpec + DeserializeOwned>(table: Oid, spec: &K) {
     require_that(table, |check| {
-        check.is_repair = module_script::is_running() || store::has::<K>(table);
+        check.is_repair = !store::is_new::<K>(table);
         collect_problems(check, K::engine(), spec, true)
     });
     bypass::warn(K::engine(), &Table::existing(table));

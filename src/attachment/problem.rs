@@ -59,7 +59,7 @@ pub struct ProblemCollector<'a> {
     /// True in a create call, which also warns of risks that `status()` omits, such as an
     /// application's trigger that only might depend on the search path.
     pub is_creating: bool,
-    /// True in a create call of a module, or for a table that has the feature already.
+    /// True in a create call of a module, or for a table that has the feature or has lost its triggers.
     pub is_repair: bool,
     pub problems: Vec<Problem>,
 }
