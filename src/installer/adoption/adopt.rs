@@ -173,6 +173,7 @@ impl AdoptionState {
         };
         findings.extend(adoption.structure_obstacles(&new));
         findings.extend(adoption.keys_that_write_logs(&module.topics(parts).concat()));
+        findings.extend(adoption.readable_logs());
         findings.extend(adoption.dangers(&new));
         findings
     }

@@ -59,7 +59,6 @@ impl NewAdoption<'_> {
                     .iter()
                     .flat_map(|table| self.unpinned_triggers(table)),
             )
-            .chain(self.tables.iter().flat_map(|table| self.open_logs(table)))
             .chain(
                 self.tables
                     .iter()
@@ -68,7 +67,7 @@ impl NewAdoption<'_> {
             .collect()
     }
 
-    fn usage<'a>(&'a self, table: &'a str) -> TableUsage<'a> {
+    pub(super) fn usage<'a>(&'a self, table: &'a str) -> TableUsage<'a> {
         TableUsage {
             schema: self.schema,
             table,
@@ -95,22 +94,6 @@ impl NewAdoption<'_> {
         warnings
             .filter(|warning| self.found.get(&warning.key).is_some())
             .collect()
-    }
-
-    /// Warns if the module copies the application's own columns of `table` into an adopted log,
-    /// such as `audit_logs`, on which the application has granted privileges to app roles.
-    fn open_logs(&self, table: &str) -> Vec<InstallFinding> {
-        let own = own_columns(self.usage(table)).join(", ");
-        let logs = self.usage(table).logs().into_iter();
-        let open =
-            logs.filter(|log| !own.is_empty() && self.tables.contains(log) && self.is_granted(log));
-        let warn = |log: String| {
-            let detail = format!(
-                "the module copies your columns {own} of table {table} into {log}, where your own policies decide who reads them"
-            );
-            InstallEffect::Warn.of(&FactKey::of(ObjectKind::Table, &log, ""), detail)
-        };
-        open.map(warn).collect()
     }
 
     fn is_granted(&self, table: &str) -> bool {

@@ -18,6 +18,7 @@ pub mod finding;
 pub mod moved_columns;
 pub mod obstacles;
 pub mod open_columns;
+mod readable_logs;
 mod roles;
 pub mod superseded;
 pub mod table_access;
