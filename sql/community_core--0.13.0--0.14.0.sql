@@ -164,6 +164,20 @@ CREATE OR REPLACE FUNCTION "create_bracket_view"(
 VOLATILE PARALLEL UNSAFE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'create_bracket_view_wrapper';
+CREATE OR REPLACE FUNCTION "declare_personal_data"(
+	"target" regclass,
+	"column_name" TEXT,
+	"erasure" TEXT DEFAULT NULL,
+	"holds" TEXT DEFAULT NULL,
+	"exported" bool DEFAULT true,
+	"exclude" text[] DEFAULT '{}',
+	"condition" TEXT DEFAULT NULL,
+	"covers" text[] DEFAULT '{}',
+	"stays" bool DEFAULT false,
+	"dated_by" TEXT DEFAULT NULL
+) RETURNS void
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'declare_personal_data_wrapper';
 CREATE OR REPLACE FUNCTION "erase_audit_record_entries"(
 	"target" regclass,
 	"key" TEXT,
@@ -683,7 +697,7 @@ Arguments:
 Errors:
 - 22004: An argument is NULL.
 - 22023: The answer is unknown, the column cannot lead to a person or fits several tables of people, the answer for a key is
-  `personal`, or that for a person's id without a foreign key is `no`.
+  `personal`, or that for a person's id without a foreign key is `no`. Or the column has no foreign key, and is not named like an id.
 - 42501: The caller does not own the table, or that of the referencing key.
 - 42703: The column or key does not exist.
 - 42809: The relation is not a table.
@@ -1501,7 +1515,7 @@ Errors:
 - 42804: The columns have different types.
 - 42883: The type is not sortable.
 - 42P16: The table has a column for each side, such as `user1_note` and `user2_note`, or the ids reference different tables.
-  Or it looks like a symmetrical many-to-many table of Django, and has no CHECK on both ids.
+  Or it has no CHECK on the ids, and they have roles such as `blocker_id`, or form a symmetrical many-to-many table of Django.
 - 55000: Swapping existing rows would repeat a pair, or the table has a column that may depend on their direction: any
   except times and keys. Or an inheritance child is no canonical pair.
 
@@ -1737,7 +1751,7 @@ COMMENT ON FUNCTION declare_personal_data(regclass, text, text, text, boolean, t
 $$Declares a column that links rows to a person, such as `user_id`, so that the rows are exported and erased with that person.
 
 A declaration replaces the column's default entirely. Columns that look like secrets are never exported, unless
-`covers` has them. The call warns about a column that has no foreign key and is not named like an id, until you repeat the call.
+`covers` has them.
 
 Arguments:
 - target: A table of the caller.
@@ -1747,6 +1761,7 @@ Arguments:
   row), `owned` (a foreign key to a row that belongs to this one, such as an order's address), `copy` (a string or
   document that may mention people, and is never exported) or `nobody`. `nobody` exports and erases nothing. On the
   primary key it applies to the whole table, until the table gets a new key to people. Index `lower(column)` for an address.
+  The default is `person`, unless the column has no foreign key, is no uuid and is not named like an id.
 - exported: Includes the rows in the export.
 - exclude: Columns to exclude from the export.
 - condition: An SQL condition that exported rows must meet.
@@ -1757,7 +1772,7 @@ Arguments:
 
 Errors:
 - 22004: A required argument is NULL.
-- 22023: The arguments do not fit together, or the column fits several tables of people.
+- 22023: The arguments do not fit together, the column fits several tables of people, or it needs `holds`.
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
 - 42809: The relation is not a table.

@@ -121,7 +121,7 @@ COMMENT ON FUNCTION declare_personal_data(regclass, text, text, text, boolean, t
 $$Declares a column that links rows to a person, such as `user_id`, so that the rows are exported and erased with that person.
 
 A declaration replaces the column's default entirely. Columns that look like secrets are never exported, unless
-`covers` has them. The call warns about a column that has no foreign key and is not named like an id, until you repeat the call.
+`covers` has them.
 
 Arguments:
 - target: A table of the caller.
@@ -131,6 +131,7 @@ Arguments:
   row), `owned` (a foreign key to a row that belongs to this one, such as an order's address), `copy` (a string or
   document that may mention people, and is never exported) or `nobody`. `nobody` exports and erases nothing. On the
   primary key it applies to the whole table, until the table gets a new key to people. Index `lower(column)` for an address.
+  The default is `person`, unless the column has no foreign key, is no uuid and is not named like an id.
 - exported: Includes the rows in the export.
 - exclude: Columns to exclude from the export.
 - condition: An SQL condition that exported rows must meet.
@@ -141,7 +142,7 @@ Arguments:
 
 Errors:
 - 22004: A required argument is NULL.
-- 22023: The arguments do not fit together, or the column fits several tables of people.
+- 22023: The arguments do not fit together, the column fits several tables of people, or it needs `holds`.
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
 - 42809: The relation is not a table.

@@ -77,8 +77,8 @@ pub struct Entry {
     /// The parent table that was passed to `declare_parent`, schema-qualified and quoted for SQL.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub parent: Option<String>,
-    /// Silences the warning that the key column, such as `host`, is not named like an id. It is set
-    /// if the declaration is repeated, or if `status()` itself has suggested the column.
+    /// The key column, such as `host`, contains ids although it is not named like an id. The owner
+    /// has passed `holds` or repeated the declaration, or `status()` has suggested the column.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub confirmed: bool,
     /// Silences the warning that no row meets `condition`. It is set if the declaration is repeated

@@ -7,8 +7,15 @@ CREATE TABLE prices (id int PRIMARY KEY, body text);
 INSERT INTO users VALUES (1);
 \ir ../logged.sql
 SELECT declare_personal_data('prices', 'id', holds => 'nobody');
-\set said `psql -qXAt -c "SELECT community_core.declare_personal_data('profiles', 'age')" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING.*"age".*has no foreign key', :'said');
+SELECT test.fails($$SELECT declare_personal_data('profiles', 'age')$$, '22023', $$"age".*holds => 'person'$$);
+SELECT test.fails($$SELECT declare_rows('profiles', 'age', 'own')$$, '22023', $$"age".*holds => 'person'$$);
+SELECT declare_personal_data('profiles', 'age', holds => 'person');
+SELECT declare_rows('profiles', 'age', 'own');
+SELECT test.equal(count(*), 0, 'questions after the confirmation') FROM test.questions;
+
+-- A declaration that has lost its trigger is restored without a confirmation.
+DROP TRIGGER personal_data_age ON profiles;
+SELECT declare_personal_data('profiles', 'age');
 SELECT test.equal(min(detail), 'public.profiles.age is declared as a person''s id, but does not look like one') FROM test.questions;
 SELECT declare_personal_data('profiles', 'age');
 SELECT test.equal(count(*), 0, 'questions after the declaration is repeated') FROM test.questions;

@@ -21,3 +21,12 @@ SELECT test.equal(names, 'id, user_id') FROM test.exported;
 
 SELECT declare_personal_data('hooks', 'user_id', covers => '{pw}');
 SELECT test.equal(names, 'id, pw, user_id') FROM test.exported;
+
+CREATE TABLE devices (id int PRIMARY KEY, password_hash text);
+CREATE TABLE logins (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users, device_id int REFERENCES devices);
+SELECT declare_personal_data('logins', 'user_id'), declare_personal_data('logins', 'device_id', holds => 'owned');
+INSERT INTO devices VALUES (1, 'x');
+INSERT INTO logins VALUES (1, 1, 1);
+SELECT test.fails('ALTER TABLE devices RENAME password_hash TO digest', '55000', 'such as digest_secret');
+ALTER TABLE devices RENAME password_hash TO digest_secret;
+SELECT test.equal(data, '{"id": 1}') FROM export_person_of('users', '1') WHERE table_name = 'public.devices';

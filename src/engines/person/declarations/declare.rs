@@ -16,7 +16,6 @@ use crate::engines::person::spec::{Entry, Holds, Role};
 use crate::engines::person::{export, map};
 use crate::error::{self, person as errors};
 use crate::state::module_tables;
-use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
 pub fn declare(table: Oid, mut entry: Entry) {
@@ -36,16 +35,10 @@ pub fn declare(table: Oid, mut entry: Entry) {
         export::require_exportable(&link);
     }
 
+    let is_repair = !module_script::is_running()
+        && !stored_rules::definitions_named::<Entry>(&link.table.name, &entry.key()).is_empty();
     if !module_script::is_running() {
-        if link.may_hold_values() {
-            entry.confirmed = map::declared(table, &entry.key())
-                .is_some_and(|old| old.holds == Holds::Person)
-                || is_look_alike(&link.column);
-            if !entry.confirmed {
-                errors::not_an_id(&link.table.name.to_string(), &entry.key())
-                    .report(PgLogLevel::WARNING);
-            }
-        }
+        entry.confirmed = link.may_hold_values() && confirm_id(&link, is_repair);
         refuse_second_target(&link);
         store_secrets(&link.table, &mut entry);
         entry.accepts_unmet_condition = unmet_conditions::is_accepted_by_repeating(&link);
@@ -66,8 +59,6 @@ pub fn declare(table: Oid, mut entry: Entry) {
         }
     }
 
-    let is_repair = !module_script::is_running()
-        && !stored_rules::definitions_named::<Entry>(&link.table.name, &entry.key()).is_empty();
     unerasable::check_declaration(table, is_repair, || map::store(table, entry));
     if !module_script::is_running() {
         queue::people::wake_unfinished();
@@ -77,6 +68,26 @@ pub fn declare(table: Oid, mut entry: Entry) {
         links.retain(|other| other.column == link.column);
         migrations::store_stopped_links(&links);
     }
+}
+
+/// Checks whether the owner has confirmed that a column such as `host` contains ids. Raises 22023 if
+/// not, unless the call only restores a lost declaration, about which `status()` goes on asking.
+fn confirm_id(link: &Link, is_repair: bool) -> bool {
+    let column = &link.column;
+    let former = map::declared(column.table, &column.name);
+    if link.entry.confirmed
+        || former
+            .as_ref()
+            .is_some_and(|old| old.holds == Holds::Person || old.parent.is_some())
+        || is_look_alike(column)
+    {
+        return true;
+    }
+    if !is_repair || former.is_some() {
+        let table = link.table.name.to_string();
+        error::raise(errors::not_an_id(&table, &column.name));
+    }
+    false
 }
 
 /// Adds the columns that look like secrets, or did at the previous declaration, to an exported

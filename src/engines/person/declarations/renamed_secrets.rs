@@ -34,8 +34,12 @@ pub fn refuse(command: &DdlCommand) {
 
     let mut calls = Vec::new();
     for link in map::links() {
-        if link.table.oid != table.oid || link.is_owned() || !link.entry.exported {
+        if link.table.oid != table.oid || !link.entry.exported {
             continue;
+        }
+        if link.is_owned() {
+            let name = table.name.to_string();
+            error::raise(errors::renames_owned_secret(&name, old, new));
         }
         if link.is_default() {
             calls.push(link.call(true));
