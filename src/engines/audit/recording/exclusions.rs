@@ -75,12 +75,10 @@ impl EarlierRecordings {
         let originals = recorded.chain(noted).filter_map(|table| {
             let exclude = match store::read::<Recording>(table.oid) {
                 Some(recording) => recording.exclude,
-                None => self
-                    .last_start_or_stop(&table)?
-                    .privacy()?
-                    .1
-                    .exclude
-                    .clone(),
+                None => {
+                    let (_, ended) = self.last_start_or_stop(&table)?.privacy()?;
+                    [ended.exclude.clone(), renamed(table.oid)].concat()
+                }
             };
             (!exclude.is_empty()).then(|| (columns::all(table.oid), exclude))
         });

@@ -19,10 +19,9 @@ use crate::engines::audit::log::{Log, OpenLog, access};
 use crate::engines::audit::reading::names::{self, TableAlias};
 use crate::engines::audit::recording::exclusions;
 use crate::engines::audit::spec::Recording;
-use crate::pg::catalog::lookup::{self, RelationName};
-use crate::pg::catalog::scan;
+use crate::pg::catalog::{lookup, scan};
 use crate::pg::query::Snapshot;
-use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use crate::pg::transaction::subtransaction::{attempt_unless_locked, run_and_roll_back};
 use crate::pg::trees::ddl_command::DdlCommand;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
@@ -41,7 +40,7 @@ pub fn unmark(table: Oid) {
     options::store_without_hook(table, MARK, None);
 }
 
-/// Writes a note for each renamed table that a log of its old or new schema lists as skipped, if
+/// Writes a note for each renamed table that a log lists as skipped, if
 /// the table's owner may insert into that log. Each element of `renamed` is one table, before and
 /// after the statement.
 pub fn follow_renames(mut renamed: Vec<[Table; 2]>) {
@@ -91,13 +90,13 @@ pub fn follow_column_rename(command: &DdlCommand) {
     }
 }
 
-/// Returns the logs that may have notes about the tables of these schemas.
+/// Returns the logs that may have notes about the tables of these schemas. These include all logs of
+/// the current user, because nothing shows which log a table without audit triggers has used.
 fn logs_of(schemas: BTreeSet<&String>) -> Vec<OpenLog> {
     if schemas.is_empty() {
         return Vec::new();
     }
     let mut logs = access::owned(None);
-    logs.retain(|log| RelationName::of(*log).is_some_and(|name| schemas.contains(&name.schema)));
     for schema in schemas {
         logs.extend(shared_log::in_use(schema));
         logs.extend(shared_log::default(schema));
@@ -110,7 +109,8 @@ fn logs_of(schemas: BTreeSet<&String>) -> Vec<OpenLog> {
 }
 
 /// Returns no notes for a damaged log, which must not block the rename of a table that it may never
-/// have audited.
+/// have audited. The rollback releases the locks, of which a thousand logs would need too many.
 fn readable_notes(log: &Log) -> Vec<Note> {
-    attempt_unless_locked(|| Snapshot::Latest.run(|| note::all(log))).unwrap_or_default()
+    let read = || run_and_roll_back(|| Snapshot::Latest.run(|| note::all(log)));
+    attempt_unless_locked(read).unwrap_or_default()
 }
