@@ -25,7 +25,7 @@ INSERT INTO tenancy.revenue (organization_id, customer_id, amount, date) VALUES 
 SELECT test.equal(last_purchase_date, '2024-03-05 00:00Z', 'the date after an older sale') FROM tenancy.customers WHERE id = test.id(901);
 ROLLBACK;
 SELECT test.equal(count(*), 1, 'findings that say what a recount overwrites') FROM test.hints() AS hint
-WHERE hint ~ 'may overwrite imported values of tenancy.customers.last_purchase_date.*row of tenancy.revenue can also replace';
+WHERE hint ~ 'may overwrite imported values of tenancy.customers.last_purchase_date.*insert the rows of tenancy.revenue';
 SELECT test.hints() \gexec
 SELECT test.equal(test.dates(), 1, 'dates after the unchanged hints');
 

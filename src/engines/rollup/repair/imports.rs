@@ -44,8 +44,7 @@ pub fn ask_before_recount(mut findings: Vec<Finding>) -> Vec<Finding> {
         let condition = format!("if the recount may overwrite imported values of {title}");
         fixes.push(Fix::choice(condition, recount));
         fixes.push(Fix::advice(format!(
-            "A new, changed or deleted row of {child} can also replace an imported {}. To keep the imported values, insert the rows that they stand for.",
-            rollup.column
+            "To keep the imported values and end this warning, insert the rows of {child} that they stand for."
         )));
         finding.fixes = fixes;
     }
