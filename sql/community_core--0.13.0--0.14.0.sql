@@ -1515,7 +1515,8 @@ Errors:
 - 42804: The columns have different types.
 - 42883: The type is not sortable.
 - 42P16: The table has a column for each side, such as `user1_note` and `user2_note`, or the ids reference different tables.
-  Or it has no CHECK on the ids, and they have roles such as `blocker_id`, or form a symmetrical many-to-many table of Django.
+  Or it looks like a symmetrical many-to-many table of Django, and has no CHECK on both ids. Or the ids have roles such as
+  `blocker_id`, and no valid CHECK orders them.
 - 55000: Swapping existing rows would repeat a pair, or the table has a column that may depend on their direction: any
   except times and keys. Or an inheritance child is no canonical pair.
 

@@ -20,7 +20,6 @@ use crate::pg::query::{self, Snapshot};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::{Oid, panic::ErrorReport};
 use serde::de::DeserializeOwned;
-use std::cmp::Reverse;
 
 const SUBSCRIPTIONS: &str = "
 SELECT DISTINCT s.oid, s.subname::text FROM pg_subscription_rel r JOIN pg_subscription s ON s.oid = r.srsubid
@@ -118,7 +117,8 @@ fn was_created_here(part: &Attachment, subscription: &Subscription) -> bool {
 /// Refuses a new feature with row triggers if an inheritance child lacks it. Even an UPDATE of the
 /// table itself fires only the child's row triggers for the child's rows.
 pub fn refuse_children<K: FeatureSpec + DeserializeOwned>(table: Oid) {
-    if let Some(refusal) = children_without::<K>(table).next()
+    // A child is usually newer than its parent, and must get the feature before it.
+    if let Some(refusal) = children_without::<K>(table).next_back()
         && store::is_new::<K>(table)
     {
         error::raise(refusal);
@@ -134,16 +134,16 @@ pub fn expect_covered_children<K: FeatureSpec>(check: &mut ProblemCollector) {
     }
 }
 
-/// Returns an error for each inheritance child that lacks feature `K`. TimescaleDB copies row
-/// triggers to its chunks.
-fn children_without<K: FeatureSpec>(table: Oid) -> impl Iterator<Item = ErrorReport> {
+/// Returns an error for each inheritance child that lacks feature `K`. The newest child comes last,
+/// because a rejected migration reports its last problem. TimescaleDB copies row triggers to its
+/// chunks.
+fn children_without<K: FeatureSpec>(table: Oid) -> impl DoubleEndedIterator<Item = ErrorReport> {
     let mut children = Vec::new();
     if !lookup::is_partitioned(table) {
         children = scan::with_descendants(table);
     }
     children.retain(|child| *child != table && !store::has::<K>(*child));
-    // A child is usually newer than its parent, and must get the feature before it.
-    children.sort_by_key(|child| Reverse(child.to_u32()));
+    children.sort_by_key(|child| child.to_u32());
 
     let names = children.into_iter().filter_map(RelationName::of);
     let names = names.filter(|name| !name.schema.starts_with("_timescaledb"));

@@ -1,5 +1,5 @@
 //! Reads the setting `request.jwt.claims`, which PostgREST and Supabase fill. A malformed claim
-//! makes the request anonymous, and never selects another person.
+//! makes the request anonymous, and never selects another person. Only the audit triggers refuse it.
 
 use pgrx::{Uuid, pg_sys};
 use serde_json::{Map, Value};
@@ -11,7 +11,9 @@ use std::ffi::CStr;
 const MOST_BYTES: usize = 1024 * 1024;
 
 /// The keys, in lower case and without underscores, that applications write in place of `sub`.
-const USER_KEYS: [&str; 7] = ["actor", "actorid", "id", "subject", "uid", "user", "userid"];
+const USER_KEYS: [&str; 8] = [
+    "actor", "actorid", "id", "sub", "subject", "uid", "user", "userid",
+];
 
 /// Returns the id of the signed-in user: the claim `sub`, if it is a uuid.
 pub fn user() -> Option<Uuid> {

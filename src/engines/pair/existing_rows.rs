@@ -123,8 +123,8 @@ pub fn warn_of_sides(table: &Table, pair: &CanonicalPair) {
 }
 
 /// Refuses a table that seems to need a row for each direction: one of blocks or follows, or the one
-/// that Django creates for `ManyToManyField("self")`, of which it searches only one column. A CHECK
-/// on the order of the ids overrules both guesses.
+/// that Django creates for `ManyToManyField("self")`, of which it searches only one column. The CHECK
+/// in each hint overrules that guess.
 pub fn refuse_directions(table: &Table, pair: &CanonicalPair, less: &str) {
     let Some((low, high)) = table.column(&pair.low).zip(table.column(&pair.high)) else {
         return;

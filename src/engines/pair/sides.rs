@@ -9,8 +9,17 @@ use pgrx::pg_sys::{DATEOID, TIMESTAMPOID, TIMESTAMPTZOID};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The beginnings of the words for what one person does to another.
-const ACTIONS: [&str; 7] = [
-    "block", "follow", "invit", "like", "mute", "request", "subscrib",
+const ACTIONS: [&str; 10] = [
+    "block",
+    "follow",
+    "invit",
+    "like",
+    "mute",
+    "receiv",
+    "recipient",
+    "request",
+    "sender",
+    "subscrib",
 ];
 
 /// Checks whether the names of the ids give the two people different roles, as `blocker_id` and

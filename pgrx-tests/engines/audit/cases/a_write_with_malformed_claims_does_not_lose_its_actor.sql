@@ -9,7 +9,7 @@ CREATE FUNCTION write_as(claims text) RETURNS void LANGUAGE sql AS $$
 $$;
 
 SELECT test.fails(format('SELECT write_as(%L)', claims), '22023', '"sub"')
-FROM unnest(ARRAY['7', 'ada', '{sub: 7}', '["7"]', '{"user_id": 7}', '{"userId": "7", "tenant": 3}', '{"sub": {"id": 7}}']) AS claims;
+FROM unnest(ARRAY['7', 'ada', '{sub: 7}', '["7"]', '{"Sub": 7}', '{"user_id": 7}', '{"userId": "7", "tenant": 3}', '{"sub": {"id": 7}}']) AS claims;
 SELECT test.equal(count(*), 0, 'rows that were written without their actor') FROM prices;
 
 SELECT write_as(claims)

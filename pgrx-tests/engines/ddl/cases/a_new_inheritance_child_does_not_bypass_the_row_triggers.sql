@@ -25,3 +25,8 @@ INSERT INTO old_paired VALUES (2, 1);
 SELECT test.equal((a, b)::text, '(1,2)') FROM paired;
 SELECT test.fails($$INSERT INTO old_ruled (name) VALUES (repeat('x', 21))$$, '23514');
 SELECT test.equal(string_agg(detail, '; '), NULL) FROM status() WHERE check_name = 'attachment';
+
+SET community_core.follow_ddl = off;
+CREATE TABLE earlier () INHERITS (guarded);
+\set said `psql -qX -c 'CREATE TABLE later () INHERITS (guarded)' 2>&1`
+SELECT test.holds(:'said' ~ 'same call for public.later', :'said');

@@ -3,7 +3,9 @@
 SET search_path = public, community_core;
 CREATE TABLE blocks (blocker_id int, blocked_id int, PRIMARY KEY (blocker_id, blocked_id), CHECK (blocker_id <> blocked_id));
 CREATE TABLE follows ("userId" int, "followerId" int, PRIMARY KEY ("userId", "followerId"));
-CREATE TABLE friends (requester int, addressee int, PRIMARY KEY (requester, addressee));
+CREATE TABLE users AS SELECT generate_series(1, 9) AS id;
+ALTER TABLE users ADD PRIMARY KEY (id);
+CREATE TABLE friends (sender int REFERENCES users INITIALLY DEFERRED, receiver int REFERENCES users INITIALLY DEFERRED, PRIMARY KEY (sender, receiver));
 CREATE TABLE both_ways (blocked_1 int, blocked_2 int, PRIMARY KEY (blocked_1, blocked_2));
 INSERT INTO blocks VALUES (7, 3);
 INSERT INTO friends VALUES (7, 3);
@@ -11,10 +13,10 @@ SELECT test.fails($$SELECT create_canonical_pair('blocks', 'blocker_id', 'blocke
 SELECT test.fails($$SELECT create_canonical_pair('follows', 'userId', 'followerId')$$, '42P16', 'who acted on whom');
 SELECT create_canonical_pair('both_ways', 'blocked_1', 'blocked_2');
 
-\set call 'SELECT community_core.create_canonical_pair(''friends'', ''requester'', ''addressee'')'
+\set call 'SELECT community_core.create_canonical_pair(''friends'', ''sender'', ''receiver'')'
 \set said `psql -qXAt -c :'call' 2>&1`
-SELECT test.equal(requester, 7, :'said') FROM friends;
-SELECT substring(:'said' FROM 'UPDATE .*') \gexec
+SELECT test.equal(sender, 7, :'said') FROM friends;
+SELECT substring(:'said' FROM 'SET CONSTRAINTS.*') \gexec
 :call;
 INSERT INTO friends VALUES (9, 4);
-SELECT test.equal(array_agg(requester ORDER BY requester), '{3,4}', 'requesters after the hint') FROM friends;
+SELECT test.equal(array_agg(sender ORDER BY sender), '{3,4}', 'senders after the hint') FROM friends;

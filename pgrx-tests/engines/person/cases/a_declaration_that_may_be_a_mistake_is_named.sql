@@ -8,7 +8,10 @@ INSERT INTO users VALUES (1);
 \ir ../logged.sql
 SELECT declare_personal_data('prices', 'id', holds => 'nobody');
 SELECT test.fails($$SELECT declare_personal_data('profiles', 'age')$$, '22023', $$"age".*holds => 'person'$$);
-SELECT test.fails($$SELECT declare_rows('profiles', 'age', 'own')$$, '22023', $$"age".*holds => 'person'$$);
+SELECT test.fails($$SELECT declare_rows('profiles', 'age', 'own')$$, '22023', $$"age".*holds => 'person', and then repeat$$);
+SELECT declare_personal_data('profiles', 'age', holds => 'person');
+DROP TRIGGER personal_data_age ON profiles;
+SELECT test.holds(min(hint) ~ $$holds => 'person'$$, min(hint)) FROM status() WHERE check_name = 'rule_lost';
 SELECT declare_personal_data('profiles', 'age', holds => 'person');
 SELECT declare_rows('profiles', 'age', 'own');
 SELECT test.equal(count(*), 0, 'questions after the confirmation') FROM test.questions;
