@@ -59,6 +59,7 @@ SELECT community_core.seal_audit_note('shop_side.audit_log', 'Checked by the aud
 -- Entries of changed columns, across a migration and an undo. Lines follow their cart without a foreign key.
 CREATE TABLE shop.carts (id int PRIMARY KEY, member_id bigint REFERENCES shop.members, name text, wish text);
 CREATE TABLE shop.cart_lines (id int PRIMARY KEY, cart_id int, title text);
+SELECT community_core.declare_rows('shop.carts', 'member_id', 'own');
 SELECT community_core.declare_parent('shop.cart_lines', 'cart_id', 'shop.carts');
 SELECT community_core.audit_changes(target, erasable => true) FROM unnest('{shop.carts,shop.cart_lines}'::regclass[]) AS target;
 SELECT community_core.set_option('shop.carts', 'record', 'changes');
@@ -173,7 +174,7 @@ SET community_core.audit_context = 'request 5';
 UPDATE choir.singers SET fee = fee + 1 WHERE id = 2;
 RESET community_core.audit_context;
 
--- A benchmark of one table, with a stored warning about values outside its range.
+-- A benchmark of one table, with stored counts of the values outside its range.
 CREATE TABLE shop.staff (id int PRIMARY KEY, salary int, city text, shares boolean);
 INSERT INTO shop.staff SELECT n, 30 + n, 'city ' || n % 2, true FROM generate_series(1, 100) AS n;
 SELECT community_core.benchmark_table('shop.pay', target => 'shop.staff', subject => 'id', value => 'salary',
@@ -272,6 +273,55 @@ SELECT community_core.benchmark_table('guild.guest_ages', 'guild.guests', 'id', 
 SELECT community_core.set_option('guild.guest_ages', 'brackets', '{20,25,30,35,40}');
 INSERT INTO guild.guests SELECT n, 19 + n, true FROM generate_series(1, 20) AS n;
 
+-- A secret setting, a dropped table with row-level security, and an exclusion that is renamed while auditing is stopped.
+CREATE SCHEMA hotel;
+CREATE TABLE hotel.settings (name text PRIMARY KEY, value text);
+CREATE TABLE hotel.complaints (id int PRIMARY KEY, body text);
+ALTER TABLE hotel.complaints ENABLE ROW LEVEL SECURITY;
+CREATE TABLE hotel.safes (id int PRIMARY KEY, digits text);
+CREATE TABLE hotel.guests (id int PRIMARY KEY, name text, age int, shares boolean, left_at timestamptz);
+CREATE TABLE hotel.remarks (id int PRIMARY KEY, writer int, writer_type text, body text);
+SELECT community_core.audit_tables(schema => 'hotel', exclude => '{safes.digits}');
+INSERT INTO hotel.settings VALUES ('api_token', 'only an example'), ('theme', 'dark');
+INSERT INTO hotel.complaints VALUES (1, 'Too loud');
+DROP TABLE hotel.complaints;
+SELECT community_core.stop_audit_changes('hotel.safes');
+ALTER TABLE hotel.safes RENAME digits TO combination;
+
+-- An undo under the application's own context.
+UPDATE hotel.settings SET value = 'light' WHERE name = 'theme';
+SET community_core.audit_context = 'request 7';
+SELECT community_core.undo_transaction('hotel.settings', entry) FROM community_core.audit_history('hotel.settings', 'theme') WHERE operation = 'UPDATE';
+RESET community_core.audit_context;
+
+-- A dropped benchmark that has published, and a dropped table whose key had a condition.
+INSERT INTO hotel.guests SELECT n, 'Guest ' || n, 30 + n, true FROM generate_series(1, 40) AS n;
+SELECT community_core.benchmark_table('hotel.ages', 'hotel.guests', 'id', 'age', 'shares');
+SELECT community_core.drop_benchmark('hotel.ages');
+SELECT community_core.declare_people('hotel.guests');
+SELECT community_core.declare_parent('hotel.remarks', 'writer', 'hotel.guests');
+SELECT community_core.declare_personal_data('hotel.remarks', 'writer', holds => 'person', condition => $$writer_type = 'Guest'$$);
+INSERT INTO hotel.remarks VALUES (1, 1, 'Guest', 'Quiet'), (2, 1, 'Clerk', 'Paid');
+DROP TABLE hotel.remarks;
+
+-- A marked person who is erased, and whose later writes maintain() looks for.
+SELECT community_core.set_option('hotel.guests', 'deleted_if', 'left_at IS NOT NULL');
+UPDATE hotel.guests SET name = NULL, left_at = now() WHERE id = 2;
+SELECT community_core.erase_person('hotel.guests', '2');
+
+-- The rules of a dropped column, a protected key beside a trigger, and a count that ignores a foreign key.
+CREATE TABLE hotel.rooms (id serial PRIMARY KEY, number int UNIQUE, label text, motto text, stays int NOT NULL DEFAULT 0);
+CREATE FUNCTION hotel.label_room() RETURNS trigger LANGUAGE plpgsql SET search_path = '' AS $$ BEGIN NEW.label := 'Room ' || NEW.number; RETURN NEW; END $$;
+CREATE TRIGGER label_room BEFORE INSERT ON hotel.rooms FOR EACH ROW EXECUTE FUNCTION hotel.label_room();
+SELECT community_core.protect_columns('hotel.rooms', server => '{id,motto}');
+SELECT community_core.create_value_rules('hotel.rooms', '{"label": "text 20", "motto": "text 40"}');
+ALTER TABLE hotel.rooms DROP motto;
+CREATE TABLE hotel.stays (id int PRIMARY KEY, room int REFERENCES hotel.rooms);
+CREATE INDEX ON hotel.stays (room);
+SELECT community_core.create_rollup('hotel.rooms', 'stays', 'count(*)', 'hotel.stays', '{room}', '{number}');
+INSERT INTO hotel.rooms (number) VALUES (2), (1);
+INSERT INTO hotel.stays VALUES (1, 1);
+
 -- A founder who has deleted her profile.
 DELETE FROM founders.community_profiles WHERE user_id = '00000000-0000-4000-8000-000000000002';
 
@@ -282,7 +332,7 @@ DO $$
 BEGIN
     ASSERT EXISTS (TABLE founders_private.deleted_profiles), 'no deleted profile is stored';
     ASSERT NOT EXISTS (SELECT FROM pg_policies WHERE schemaname = 'agency' AND 'authenticated' = ANY (roles)), 'no access is withheld';
-    ASSERT EXISTS (SELECT FROM community_state.daily_check c WHERE c::text ~ 'OutsideRange'), 'no wrong total is stored';
+    ASSERT EXISTS (SELECT FROM shop.pay_benchmark b WHERE b::text ~ 'outside'), 'no count of values outside the range is stored';
     ASSERT EXISTS (SELECT FROM community_state.former_link WHERE link ? 'is_forgotten'), 'no forgotten link is stored';
     ASSERT EXISTS (SELECT FROM community_state.erasure WHERE keys @? '$[*].stamp'), 'no erasure has its time and table';
     ASSERT EXISTS (SELECT FROM community_state.daily_check WHERE name = 'analyze_log'), 'no run of analyze_log is stored';
@@ -291,6 +341,14 @@ BEGIN
     ASSERT EXISTS (SELECT FROM community_state.rule WHERE argument ~ 'unanswered'), 'no unanswered key is stored';
     ASSERT EXISTS (TABLE guild.average_fee) AND EXISTS (TABLE guild.guest_ages), 'a benchmark of the guild is empty';
     ASSERT to_regclass('library_audit.audit_log_seal_hashtext_idx') IS NOT NULL, 'no log has B-trees on its owners';
+    ASSERT EXISTS (TABLE community_state.undo_call), 'no call of an undo is stored';
+    ASSERT EXISTS (TABLE community_state.late_write), 'no search for late writes is stored';
+    ASSERT EXISTS (SELECT FROM community_state.rule WHERE kind = 'drop_benchmark'), 'no dropped benchmark is stored';
+    ASSERT EXISTS (SELECT FROM community_state.former_link WHERE link ? 'met_by'), 'no former condition is stored';
+    ASSERT EXISTS (SELECT FROM hotel_audit.audit_log_seal s WHERE s::text ~ 'limited'), 'no dropped table has its policies noted';
+    ASSERT (SELECT bool_and(EXISTS (SELECT FROM pg_trigger t WHERE pg_get_triggerdef(t.oid) ~ word))
+            FROM unnest(ARRAY['"settings"', '"secrets"', 'renamed_exclusions', '"absent":\{', '_protect_keys', 'ignores_foreign_key', 'erases_log']) AS word),
+        'an argument of a trigger is not stored';
 END $$;
 
 -- After this grant, which the manual shows for a migration role, the dump names every routine. Every server has pg_monitor.
