@@ -53,12 +53,16 @@ DECLARE
         WHERE l.initiator_user_id = NEW.blocker_user_id AND l.state IN ('draft', 'broadcasting', 'locked')
           AND coalesce(l.event_time > now(), true)
         ORDER BY l.id FOR NO KEY UPDATE);
+    linkup uuid;
 BEGIN
-    IF TG_WHEN = 'AFTER' AND hosted <> '{}' THEN
-        -- Written, not only locked: an invite from an older snapshot, which misses the block, fails with 40001.
-        UPDATE @schema@.linkups l SET lock_version = l.lock_version WHERE l.id = ANY (hosted);
-        PERFORM @private@.remove_guest(g.linkup_id, g.user_id) FROM @private@.expected_guests g
-        WHERE g.linkup_id = ANY (hosted) AND g.user_id = NEW.blocked_user_id;
+    IF TG_WHEN = 'AFTER' THEN
+        -- With one query for all ids, a planner that has no statistics would read every open LinkUp.
+        FOREACH linkup IN ARRAY hosted LOOP
+            -- Written, not only locked: an invite from an older snapshot, which misses the block, fails with 40001.
+            UPDATE @schema@.linkups l SET lock_version = l.lock_version WHERE l.id = linkup;
+            PERFORM @private@.remove_guest(g.linkup_id, g.user_id) FROM @private@.expected_guests g
+            WHERE g.linkup_id = linkup AND g.user_id = NEW.blocked_user_id;
+        END LOOP;
     END IF;
     RETURN NEW;
 EXCEPTION WHEN integrity_constraint_violation THEN

@@ -93,15 +93,19 @@ CREATE OR REPLACE TRIGGER stripe_events_forget_customer BEFORE INSERT OR UPDATE 
 
 CREATE OR REPLACE FUNCTION @private@.lock_for_deletion(user_id uuid) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    linkup uuid;
 BEGIN
-    -- All functions lock LinkUps before users.
-    PERFORM FROM @schema@.linkups l
-    WHERE l.state IN ('draft', 'broadcasting', 'locked')
-      AND l.id = ANY (ARRAY(
-          SELECT own.id FROM @schema@.linkups own WHERE own.initiator_user_id = lock_for_deletion.user_id
-          UNION ALL SELECT i.linkup_id FROM @schema@.linkup_invites i WHERE i.invited_user_id = lock_for_deletion.user_id
-          UNION ALL SELECT p.linkup_id FROM @schema@.linkup_participants p WHERE p.user_id = lock_for_deletion.user_id))
-    ORDER BY l.id FOR NO KEY UPDATE;
+    -- All functions lock LinkUps before users. With one query for all ids, a planner that has no
+    -- statistics would read every open LinkUp.
+    FOR linkup IN
+        SELECT own.id FROM @schema@.linkups own WHERE own.initiator_user_id = lock_for_deletion.user_id
+        UNION SELECT i.linkup_id FROM @schema@.linkup_invites i WHERE i.invited_user_id = lock_for_deletion.user_id
+        UNION SELECT p.linkup_id FROM @schema@.linkup_participants p WHERE p.user_id = lock_for_deletion.user_id
+        ORDER BY 1
+    LOOP
+        PERFORM FROM @schema@.linkups l WHERE l.id = linkup AND l.state IN ('draft', 'broadcasting', 'locked') FOR NO KEY UPDATE;
+    END LOOP;
     -- A new invite, LinkUp or participant locks its user FOR KEY SHARE, which conflicts only with this mode.
     PERFORM FROM @schema@.users u WHERE u.id = lock_for_deletion.user_id FOR UPDATE;
 END;
