@@ -16,7 +16,7 @@ INSERT INTO test.engine VALUES
  $$SELECT test.equal(count(*), 0) FROM community_core.verify_audit('app.item');
    SELECT test.holds(max(entries) >= 14) FROM community_core.audit_logs() WHERE log::regclass = 'app.item'::regclass$$),
 ('recording', true, '(id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, part int, image jsonb)',
- $$SELECT community_core.create_audit_log('app.other');
+ $$SELECT community_core.forget_rules('app.item'), community_core.create_audit_log('app.other');
    SELECT community_core.audit_changes('app.item', 'app.other', '{"part": "row.who", "image": "new"}', exclude => '{note}')$$,
  $$SELECT test.equal(count(*), 12) FROM app.other WHERE part BETWEEN 11 AND 22 AND image::text NOT LIKE '%secret%';
    SELECT test.equal(count(*), 0) FROM community_core.verify_audit('app.other')$$),

@@ -33,6 +33,5 @@ SELECT test.equal(excluded('archive'), '{}', 'and a restart keeps that choice');
 
 SELECT stop_audit_changes('clients');
 ALTER TABLE clients RENAME diagnosis TO finding;
-\set said `psql -XAtqc "SELECT community_core.audit_tables('{clients}')" 2>&1`
-SELECT test.holds(:'said' ~ 'WARNING[^\n]*"diagnosis"', :'said');
+SELECT test.equal(excluded('clients'), '{blood,finding}', 'after a rename while auditing was stopped');
 SELECT test.equal(min(detail), NULL) FROM verify_audit();

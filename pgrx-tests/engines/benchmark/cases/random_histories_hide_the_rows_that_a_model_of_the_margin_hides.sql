@@ -51,4 +51,5 @@ BEGIN
         UPDATE scores SET stage = 's0' WHERE random() < 0.005;
     END LOOP;
 END $$;
-SELECT test.holds(avg(is_shown::integer) BETWEEN 0.2 AND 0.8, 'both outcomes occur') FROM outcomes;
+SELECT test.holds(least(count(*) FILTER (WHERE is_shown), count(*) FILTER (WHERE NOT is_shown)) >= test.short_or_long(50, 300),
+                  'both outcomes occur') FROM outcomes;
