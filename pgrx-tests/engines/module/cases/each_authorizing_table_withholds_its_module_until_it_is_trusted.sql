@@ -6,6 +6,8 @@
 \ir ../authorizing.sql
 \ir ../access.sql
 SET client_min_messages = error;
+-- The column defaults of an adopted table can call this function, although those of the module do not.
+INSERT INTO test.write_helpers VALUES ('tenancy', 'current_organization_id');
 CREATE VIEW test.defined AS
 SELECT schema, concat_ws(' ', kind, relation, name) AS object FROM community_state.module_object
 WHERE origin = 'module' AND kind IN ('policy', 'grant', 'function grant');
