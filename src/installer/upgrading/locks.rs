@@ -176,16 +176,19 @@ impl Locks {
         named.iter().for_each(|name| self.add(name, ALTER));
 
         // `create_retention_policy()` also repairs the table that logs the policy's runs, which the
-        // call need not mention. Read its name from the policy's trigger, and lock it too.
+        // call need not mention. Read its name from the policy's trigger, and lock it too. A call
+        // that leaves no trigger, because its policy is dropped again, does mention the log.
         if code.contains("community_core.create_retention_policy(") {
             let triggers = change.ours.of_kind(ObjectKind::Trigger);
             let own = triggers.filter(|(key, _)| named.contains(key.relation.as_str()));
             let policies =
                 own.filter_map(|(_, text)| TriggerText::parse(text)?.spec::<Retention>());
-            for policy in policies {
-                let beside = relations
-                    .iter()
-                    .filter(|one| is_named_after(one, &policy.log));
+            let mut logs: Vec<_> = policies.map(|policy| policy.log).collect();
+            let is_log = |name: &String| code.contains(&format!("log => '{name}'"));
+            logs.extend(named.iter().map(ToString::to_string).filter(is_log));
+
+            for log in logs {
+                let beside = relations.iter().filter(|one| is_named_after(one, &log));
                 beside.for_each(|one| self.add(one, ALTER));
             }
         }
