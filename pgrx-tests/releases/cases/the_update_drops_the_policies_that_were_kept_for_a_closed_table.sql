@@ -12,7 +12,7 @@ INSERT INTO community_state.module_object VALUES ('forum', 'before', 90001, 'acc
 UPDATE community_state.module_object SET origin = 'kept'
 WHERE (schema, origin, relation, kind) = ('forum', 'module', 'resource_files', 'policy') AND name !~ 'service';
 CREATE POLICY own_copy ON forum.resource_files FOR SELECT TO authenticated USING (true);
-CREATE VIEW test.policies AS SELECT policyname::text FROM pg_policies WHERE tablename = 'resource_files' AND roles <> '{service_role}';
+CREATE VIEW test.policies AS SELECT policyname::text FROM pg_policies WHERE (schemaname, tablename) = ('forum', 'resource_files') AND roles <> '{service_role}';
 SELECT test.holds(count(*) > 1, 'policies before the update') FROM test.policies;
 
 ALTER EXTENSION community_core UPDATE;
