@@ -76,7 +76,7 @@ SELECT test.equal(outcomes('unlogged'), '8 changed since', 'the log has only an 
 -- In the long form, this DELETE writes bulk entries.
 CREATE TABLE readings AS SELECT generate_series(1, test.short_or_long(2, 100002)) AS id, 0 AS value;
 ALTER TABLE readings ADD PRIMARY KEY (id), OWNER TO authenticated;
-SELECT audit_changes('readings');
+SELECT audit_changes('readings', erasable => false);
 CALL request('bulk', 'UPDATE readings SET value = 1 WHERE id < 3');
 DELETE FROM readings WHERE id > 1;
 SELECT test.equal(bool_or(record_id IS NULL), test.short_or_long(false, true), 'bulk entries') FROM audit_log;
