@@ -15,7 +15,7 @@ SELECT audit_tables(), declare_people('users');
 SELECT test.erase_at_commit();
 SELECT declare_parent('lines', 'purchase_id', 'shop_orders'), declare_parent('lines', 'basket', 'shop_orders');
 SET client_min_messages = error;
-SELECT declare_personal_data('events', 'host'), declare_personal_data('events', 'guest', condition => $$kind = 'member'$$);
+SELECT declare_personal_data('events', 'host', holds => 'person'), declare_personal_data('events', 'guest', holds => 'person', condition => $$kind = 'member'$$);
 
 -- The declaration overrules the name purchase_id, and needs no warning.
 CALL mistake('0', 'INSERT INTO shop_orders SELECT generate_series(1, 5); INSERT INTO purchases VALUES (1)');
