@@ -6,7 +6,8 @@
 //!    finds references to deleted rows, which may become NULL, and [`interim_references`] avoids
 //!    some that the request's older transactions replace anyway. [`violations`] predicts the errors
 //!    of constraints. [`staying`] removes the writes of all these rows, and of their [`family`].
-//! 3. After the writes, [`consent`] finds the consents that were restored.
+//! 3. After the writes, [`consent`] finds the consents that were restored, and [`trigger_values`]
+//!    remembers what the application's triggers have set, which is no later change.
 //! 4. After the call's last transaction, [`derived_consents`] refuses consents that no written row
 //!    explains, and [`replaced_parents`] finds the referenced keys that other rows have taken.
 //!    [`restored_consents`] and [`trees`] decide which confirmations they need.
@@ -25,4 +26,5 @@ pub mod replaced_parents;
 pub mod restored_consents;
 pub mod staying;
 pub mod trees;
+pub mod trigger_values;
 pub mod violations;

@@ -189,16 +189,7 @@ impl FiredTriggers {
         let hasher = BuildHasherDefault::<DefaultHasher>::default();
         for (table, own) in by_table(&plan.writes) {
             let target = &plan.targets[table];
-            let mut columns = target.audited();
-            columns.retain(|name| {
-                let is_bookkeeping = match target.columns[name].bookkeeping {
-                    Some(Bookkeeping::TriggerTime) => is_named_like_save_time(name),
-                    other => other == Some(Bookkeeping::TriggerVersion),
-                };
-                target.is_restored_exactly(name)
-                    && !plan.may_cascade_into(&target.relatives, name)
-                    && !is_bookkeeping
-            });
+            let columns = plan.compared_columns(target);
             let is_update = |write: &&UndoWrite| write.operation == Operation::Update;
             let updates: Vec<_> = own.iter().filter(is_update).collect();
             let keys: Vec<_> = updates.iter().map(|write| key(write)).collect();

@@ -4,6 +4,7 @@
 //! table.
 
 use super::catalog::{Catalog, CatalogCache};
+use super::column::{Bookkeeping, is_named_like_save_time};
 use super::consent_source::ConsentSource;
 use super::foreign_key::TargetForeignKey;
 use super::rollup_limits::{AffectedLimits, RollupLimits};
@@ -99,6 +100,22 @@ impl UndoPlan {
     pub fn is_nulled_with_parent(&self, table: usize, name: &String) -> bool {
         let mut keys = self.all_keys();
         keys.any(|key| key.child_target == Some(table) && key.nulled_columns.contains(name))
+    }
+
+    /// Returns the columns of `target` that only a trigger can give another value than the undo does.
+    /// Columns such as `updated_at` are omitted, because they are expected to change.
+    pub fn compared_columns(&self, target: &UndoTarget) -> Vec<String> {
+        let mut columns = target.audited();
+        columns.retain(|name| {
+            let is_bookkeeping = match target.columns[name].bookkeeping {
+                Some(Bookkeeping::TriggerTime) => is_named_like_save_time(name),
+                other => other == Some(Bookkeeping::TriggerVersion),
+            };
+            target.is_restored_exactly(name)
+                && !self.may_cascade_into(&target.relatives, name)
+                && !is_bookkeeping
+        });
+        columns
     }
 
     /// Checks whether a foreign key sets this column of the `tables` when a write changes the key of

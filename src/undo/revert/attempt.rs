@@ -226,8 +226,13 @@ impl<'a> UndoAttempt<'a> {
         let consents = ConsentCheck::before_writes(plan);
         let triggers = FiredTriggers::of(plan);
         let start = (!triggers.is_empty()).then(|| LogPosition::next(undo.layout));
+        let mut intended = Vec::new();
+        if !triggers.is_empty() || !written.triggers.is_empty() {
+            intended = decisions.intended_rows(plan);
+        }
 
         let result = read_back::write_and_verify(plan, &triggers, &mut self.findings);
+        decisions.trigger_values.after_writes(plan, &intended);
         for (row, stay) in result.over_limit {
             decisions
                 .staying

@@ -16,6 +16,7 @@ use crate::undo::checking::conflicts::Conflicts;
 use crate::undo::checking::deleted::DeletedRows;
 use crate::undo::checking::interim_references::InterimReferences;
 use crate::undo::checking::staying::StayingRows;
+use crate::undo::checking::trigger_values::{IntendedRows, TriggerValues};
 use crate::undo::checking::{erased, live_rows, new_children, orphans, violations};
 use crate::undo::guards;
 use crate::undo::model::outcome::UndoneRow;
@@ -42,6 +43,7 @@ pub struct Decisions<'a> {
     reverted: RevertedRows,
     deleted: DeletedRows,
     pub interim: InterimReferences,
+    pub trigger_values: TriggerValues,
     /// The result so far.
     pub rows: Vec<UndoneRow>,
 }
@@ -64,6 +66,7 @@ impl<'a> Decisions<'a> {
             reverted: RevertedRows::default(),
             deleted: DeletedRows::default(),
             interim: InterimReferences::default(),
+            trigger_values: TriggerValues::default(),
             rows: Vec::new(),
         }
     }
@@ -79,6 +82,7 @@ impl<'a> Decisions<'a> {
     pub fn decide(&mut self, undo: &Undo, mut planned: Vec<PlannedTable>, plan: &mut UndoPlan) {
         let first_row = self.rows.len();
         self.interim.expect_nulls(plan);
+        self.trigger_values.expect(plan);
         live_rows::lock(plan);
         for own in plan.writes.chunk_by_mut(|a, b| a.table == b.table) {
             let index = own[0].table;
@@ -108,6 +112,17 @@ impl<'a> Decisions<'a> {
         self.keep_conflicting_rows(plan);
         self.drop_touches(plan);
         self.keep_whole_transaction(plan, first_row);
+    }
+
+    /// Returns what the plan should leave in the rows that older transactions may have changed too.
+    pub fn intended_rows(&mut self, plan: &UndoPlan) -> Vec<IntendedRows> {
+        if !self.has_older {
+            return Vec::new();
+        }
+        self.trigger_values.before_writes(plan, |target, write| {
+            let number = self.overview.row_number(self.position, target, write);
+            number.is_some()
+        })
     }
 
     /// Lists the rows that are unaudited or already reverted. Also lets the inserted people and

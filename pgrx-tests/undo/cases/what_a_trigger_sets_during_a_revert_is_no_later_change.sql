@@ -1,0 +1,40 @@
+-- modules: none
+-- A trigger stamps and counts each payment, also while a request of several transactions is reverted.
+\ir ../reverting.sql
+CREATE TABLE bills (id int PRIMARY KEY, status text, paid_at timestamptz, payments int DEFAULT 0, note text);
+CREATE FUNCTION pay() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    IF NEW.status = 'paid' AND OLD.status IS DISTINCT FROM 'paid' THEN
+        NEW.paid_at := now();
+        NEW.payments := NEW.payments + 1;
+    END IF;
+    RETURN NEW;
+END $$;
+CREATE TRIGGER pay BEFORE INSERT OR UPDATE ON bills FOR EACH ROW EXECUTE FUNCTION pay();
+SELECT audit_tables();
+\set insert '$$INSERT INTO bills (id, status) VALUES (1, ''paid'')$$'
+\set reopen '$$UPDATE bills SET status = ''open''$$'
+
+CALL mistake('0', :insert, :reopen);
+SELECT revert('bills') \gexec
+SELECT test.equal(count(*), 0, 'bills after an update') FROM bills;
+
+CALL mistake('0', :insert, $$UPDATE bills SET note = 'late'$$, :reopen, $$UPDATE bills SET status = 'paid'$$, :reopen);
+SELECT revert('bills') \gexec
+SELECT test.equal(count(*), 0, 'bills after several updates') FROM bills;
+
+CALL mistake('0', :insert, 'DELETE FROM bills', $$INSERT INTO bills (id) VALUES (2)$$);
+SELECT revert('bills') \gexec
+SELECT test.equal(count(*), 0, 'bills after a deletion') FROM bills;
+
+-- Somebody's edit of the same column remains a later change, although the trigger overwrites it.
+CALL mistake('0', :insert, :reopen, $$INSERT INTO bills (id) VALUES (2)$$);
+CALL later('7', $$UPDATE bills SET paid_at = '2021-06-15' WHERE id = 1$$);
+SELECT test.equal(offer, '{partial}') FROM refusal(revert('bills'));
+SELECT revert('bills', '{partial}') \gexec
+SELECT test.equal(array_agg(id || ' ' || paid_at::date), '{1 2021-06-15}') FROM bills;
+
+-- A bill that remains has other values than before the request, which must be confirmed.
+UPDATE bills SET status = 'paid';
+CALL mistake('0', $$UPDATE bills SET payments = 10$$, :reopen);
+SELECT test.equal(offer, '{inexact public.bills}') FROM refusal(revert('bills'));
