@@ -236,7 +236,7 @@ errors! {
         "cannot change the option record of {table} while a trigger of its recording is missing or disabled",
         "Call community_core.audit_changes({table}) first." quoting table;
     malformed_claims(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
-        "cannot log who changes {table}: request.jwt.claims is not a valid jsonb object with the user's id in the key \"sub\"",
+        "cannot log who changes {table}: request.jwt.claims is not a valid jsonb object of at most 1 MB with the user's id in the key \"sub\"",
         "Set it to an object such as {{\"sub\": \"7\"}}, where sub is null if no user acts.";
     audited_log(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "cannot audit {table}, because it belongs to an audit log, and the copies of its entries could not be erased",

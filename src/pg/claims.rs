@@ -6,8 +6,7 @@ use serde_json::{Map, Value};
 use std::cell::RefCell;
 use std::ffi::CStr;
 
-/// Longer claims are treated as if the setting were missing. Parsed, they would take many times
-/// their size.
+/// Longer claims count as malformed. Parsed, they would take many times their size.
 const MOST_BYTES: usize = 1024 * 1024;
 
 /// The keys, in lower case and without underscores, that applications write in place of `sub`.
@@ -44,10 +43,10 @@ pub fn subject() -> Option<String> {
 /// `sub` is no id, or it has a key such as `user_id` instead. Claims with `role` come from a token,
 /// which need not have a `sub`.
 pub fn are_malformed() -> bool {
-    let Some(text) = claims_text().filter(|text| !text.trim().is_empty()) else {
+    let Some(bytes) = claims_bytes().filter(|bytes| !bytes.trim_ascii().is_empty()) else {
         return false;
     };
-    let Some(claims) = parse(text) else {
+    let Some(claims) = readable(bytes).and_then(parse) else {
         return true;
     };
 
@@ -64,9 +63,17 @@ pub fn claims() -> Option<Map<String, Value>> {
     parse(claims_text()?)
 }
 
-/// Returns the text of the setting, or `None` if it is missing, too long or not UTF-8. The text is
-/// not copied, so it is valid only until the setting changes.
+/// Returns the text of the setting, or `None` if it is missing, too long or not UTF-8.
 fn claims_text<'a>() -> Option<&'a str> {
+    readable(claims_bytes()?)
+}
+
+fn readable(bytes: &[u8]) -> Option<&str> {
+    (bytes.len() <= MOST_BYTES).then(|| str::from_utf8(bytes).ok())?
+}
+
+/// Returns the setting's value. It is not copied, so it is valid only until the setting changes.
+fn claims_bytes<'a>() -> Option<&'a [u8]> {
     // SAFETY: GetConfigOption returns NULL for a setting that does not exist, or a NUL-terminated
     // string that stays valid until the setting changes. The callers change no setting while they
     // use it.
@@ -75,8 +82,7 @@ fn claims_text<'a>() -> Option<&'a str> {
         if value.is_null() {
             return None;
         }
-        let text = CStr::from_ptr(value).to_bytes();
-        (text.len() <= MOST_BYTES).then(|| str::from_utf8(text).ok())?
+        Some(CStr::from_ptr(value).to_bytes())
     }
 }
 

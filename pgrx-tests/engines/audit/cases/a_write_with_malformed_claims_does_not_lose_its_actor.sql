@@ -10,6 +10,7 @@ $$;
 
 SELECT test.fails(format('SELECT write_as(%L)', claims), '22023', '"sub"')
 FROM unnest(ARRAY['7', 'ada', '{sub: 7}', '["7"]', '{"Sub": 7}', '{"user_id": 7}', '{"userId": "7", "tenant": 3}', '{"sub": {"id": 7}}']) AS claims;
+SELECT test.fails($$SELECT write_as(jsonb_build_object('sub', 7, 'picture', repeat('x', 1100000))::text)$$, '22023', '1 MB');
 SELECT test.equal(count(*), 0, 'rows that were written without their actor') FROM prices;
 
 SELECT write_as(claims)
