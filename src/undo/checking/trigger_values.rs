@@ -12,7 +12,8 @@ use crate::undo::model::target::{UndoRowId, UndoTarget};
 use crate::undo::model::write::{UndoWrite, by_table};
 use std::collections::HashMap;
 
-/// The columns of one row that triggers have changed during the undo.
+/// The values of the columns that triggers have changed in one row during the undo.
+#[derive(Default)]
 struct ChangedColumns {
     /// The values that the columns would have without the triggers.
     intended: PackedRow,
@@ -31,51 +32,58 @@ pub struct IntendedRows {
 }
 
 impl TriggerValues {
-    /// Makes the planned writes of an older transaction expect the triggers' values. A value that
-    /// somebody had changed before the undo differs from the logged one, and remains a conflict.
+    /// Makes the planned writes of an older transaction expect the triggers' values. If a trigger has
+    /// reset somebody's edit to the logged value, they expect the edit, which keeps it a conflict.
     pub fn expect(&self, plan: &mut UndoPlan) {
         if self.0.is_empty() {
             return;
         }
         for write in &mut plan.writes {
             let target = &plan.targets[write.table];
-            if let Some(changed) = self.0.get(&target.id_of(&write.expected)) {
-                write.expected = replaced(&write.expected, &changed.intended, &changed.actual);
+            let Some(changed) = self.0.get(&target.id_of(&write.expected)) else {
+                continue;
+            };
+            for ((name, intended), (_, actual)) in
+                changed.intended.iter().zip(changed.actual.iter())
+            {
+                // An UPDATE needs the difference to recognize `edited_at` as bookkeeping.
+                if write.operation == Operation::Update && target.columns[name].may_count_saves() {
+                    continue;
+                }
+                match write.expected.get(name) {
+                    Some(logged) if logged == intended => write.expected.set(name, actual),
+                    Some(logged) if logged == actual => write.expected.set(name, intended),
+                    _ => (),
+                }
             }
         }
     }
 
-    /// Returns what the plan should leave in the rows that `is_shared` selects, which are those
-    /// that other transactions of the request have changed too.
+    /// Prepares for the plan's writes, which replace values and keys. Returns what they should leave
+    /// in the rows that `is_watched` selects.
     pub fn before_writes(
         &mut self,
         plan: &UndoPlan,
-        is_shared: impl Fn(&UndoTarget, &UndoWrite) -> bool,
+        is_watched: impl Fn(&UndoTarget, &UndoWrite) -> bool,
     ) -> Vec<IntendedRows> {
+        self.follow_writes(plan);
+
         let mut tables = Vec::new();
         for (table, own) in by_table(&plan.writes) {
             let target = &plan.targets[table];
-            let mut columns = plan.compared_columns(target);
-            columns.retain(|name| !target.key.contains(name));
-
-            let mut rows = Vec::new();
-            let mut updates = Vec::new();
-            for write in own.iter().filter(|write| is_shared(target, write)) {
-                let earlier = self.0.remove(&target.id_of(&write.expected));
-                match write.operation {
-                    Operation::Insert => rows.push(write.wanted.clone()),
-                    Operation::Update => updates.push((write, earlier)),
-                    Operation::Delete | Operation::Truncate => (),
-                }
+            let (inserts, updates): (Vec<_>, Vec<_>) = own
+                .iter()
+                .filter(|write| write.operation != Operation::Delete && is_watched(target, write))
+                .partition(|write| write.operation == Operation::Insert);
+            if inserts.is_empty() && updates.is_empty() {
+                continue;
             }
 
-            let keys: Vec<_> = updates.iter().map(|(write, _)| &write.expected).collect();
-            target.each_image(&keys, &columns, "", &mut |index, mut row| {
-                let (write, earlier) = &updates[index];
-                if let Some(earlier) = earlier {
-                    row = replaced(&row, &earlier.actual, &earlier.intended);
-                }
-                rows.push(row.with(&write.wanted));
+            let columns = plan.compared_columns(target);
+            let keys: Vec<_> = updates.iter().map(|write| &write.expected).collect();
+            let mut rows: Vec<_> = inserts.iter().map(|write| write.wanted.clone()).collect();
+            target.each_image(&keys, &columns, "", &mut |index, row| {
+                rows.push(row.with(&updates[index].wanted));
             });
             tables.push(IntendedRows {
                 table,
@@ -90,24 +98,49 @@ impl TriggerValues {
     pub fn after_writes(&mut self, plan: &UndoPlan, tables: &[IntendedRows]) {
         for table in tables {
             let target = &plan.targets[table.table];
-            let keys: Vec<_> = table.rows.iter().collect();
-            target.each_image(&keys, &table.columns, "", &mut |index, row| {
-                let intended = keys[index];
-                let actual =
-                    row.filter(|name, value| intended.get(name).is_some_and(|one| one != value));
-                if !actual.is_empty() {
-                    let changed = ChangedColumns {
-                        intended: intended.filter(|name, _| actual.has(name)),
-                        actual,
-                    };
-                    self.0.insert(target.id_of(intended), changed);
-                }
+            let rows: Vec<_> = table.rows.iter().collect();
+            target.each_image(&rows, &table.columns, "", &mut |index, actual| {
+                self.add(target, rows[index], &actual);
             });
         }
     }
-}
 
-/// Returns `row` with the value of `new` in each column in which it has the value of `old`.
-fn replaced(row: &PackedRow, old: &PackedRow, new: &PackedRow) -> PackedRow {
-    row.with(&new.filter(|name, _| row.get(name) == old.get(name)))
+    /// Remembers that triggers have given a row the `actual` values. `intended` has its primary key
+    /// and the values that it would otherwise have.
+    pub fn add(&mut self, target: &UndoTarget, intended: &PackedRow, actual: &PackedRow) {
+        let actual = actual.filter(|name, value| {
+            !target.key.iter().any(|one| one == name)
+                && intended.get(name).is_some_and(|one| one != value)
+        });
+        if actual.is_empty() {
+            return;
+        }
+        let known = self.0.entry(target.id_of(intended)).or_default();
+        known.intended = intended
+            .filter(|name, _| actual.has(name))
+            .with(&known.intended);
+        known.actual = known.actual.with(&actual);
+    }
+
+    /// Forgets the values that the writes replace, and moves the others to their rows' former keys.
+    fn follow_writes(&mut self, plan: &UndoPlan) {
+        if self.0.is_empty() {
+            return;
+        }
+        // Two rows may swap their keys, so nothing is stored before the loop has ended.
+        let mut moved = Vec::new();
+        for write in &plan.writes {
+            let target = &plan.targets[write.table];
+            let known = self.0.remove(&target.id_of(&write.expected));
+            if let (Some(known), Operation::Update) = (known, write.operation) {
+                let is_unwritten = |name: &str, _: &str| !write.wanted.has(name);
+                let left = ChangedColumns {
+                    intended: known.intended.filter(is_unwritten),
+                    actual: known.actual.filter(is_unwritten),
+                };
+                moved.push((target.id_of(&write.wanted), left));
+            }
+        }
+        self.0.extend(moved);
+    }
 }

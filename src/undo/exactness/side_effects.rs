@@ -9,6 +9,7 @@ use crate::attachment::feature::DerivedData;
 use crate::engines::audit::Operation;
 use crate::engines::audit::scope::ListedTable;
 use crate::error::undo as errors;
+use crate::undo::checking::trigger_values::TriggerValues;
 use crate::undo::model::column::Bookkeeping;
 use crate::undo::model::findings::Findings;
 use crate::undo::model::foreign_key::parent_of;
@@ -25,12 +26,14 @@ use pgrx::pg_sys::Oid;
 use std::collections::{HashMap, HashSet};
 
 /// `start` is the end of the log before the writes, and `staying` has the transaction's rows that
-/// were not written. One that was already reverted must not change either.
+/// were not written. One that was already reverted must not change either. The triggers' updates
+/// are added to `values`.
 pub fn review(
     undo: &Undo,
     plan: &UndoPlan,
     start: LogPosition,
     staying: &[UndoneRow],
+    values: &mut TriggerValues,
     findings: &mut Findings,
 ) {
     let mut tables = HashMap::<Oid, TableEffects>::new();
@@ -64,7 +67,7 @@ pub fn review(
         }
     }
     for effects in tables.into_values() {
-        effects.report(plan, findings);
+        effects.report(plan, values, findings);
     }
 }
 
@@ -141,7 +144,7 @@ impl TableEffects {
         }
     }
 
-    fn report(self, plan: &UndoPlan, findings: &mut Findings) {
+    fn report(self, plan: &UndoPlan, values: &mut TriggerValues, findings: &mut Findings) {
         let target = &self.target;
         let is_restored = |write: &&UndoWrite| {
             write.operation == Operation::Insert
@@ -157,7 +160,14 @@ impl TableEffects {
         cascading.retain(|name| plan.may_cascade_into(&target.relatives, name));
         let mut changed = Vec::new();
         let keyless = self.keyless_changes.into_iter().map(Ok);
+        let compared = plan.compared_columns(target);
         for change in self.tallies.finish().chain(keyless) {
+            if let Ok(change) = &change
+                && let (Some(before), Some(after)) = (&change.before, &change.after)
+                && !target.key.is_empty()
+            {
+                values.add(target, before, &after.project(&compared));
+            }
             match change {
                 Ok(NetChange {
                     before: None,

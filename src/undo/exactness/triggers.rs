@@ -189,7 +189,8 @@ impl FiredTriggers {
         let hasher = BuildHasherDefault::<DefaultHasher>::default();
         for (table, own) in by_table(&plan.writes) {
             let target = &plan.targets[table];
-            let columns = plan.compared_columns(target);
+            let mut columns = plan.compared_columns(target);
+            columns.retain(|name| !target.columns[name].may_count_saves());
             let is_update = |write: &&UndoWrite| write.operation == Operation::Update;
             let updates: Vec<_> = own.iter().filter(is_update).collect();
             let keys: Vec<_> = updates.iter().map(|write| key(write)).collect();

@@ -97,6 +97,14 @@ impl TargetColumn {
         )
     }
 
+    /// Checks for a column like `edited_at` or `version`, which a trigger may set in every UPDATE.
+    pub fn may_count_saves(&self) -> bool {
+        match self.bookkeeping {
+            Some(Bookkeeping::TriggerTime) => is_named_like_save_time(&self.image.name),
+            other => other == Some(Bookkeeping::TriggerVersion),
+        }
+    }
+
     /// Checks for a generated column, or for a rollup such as a counter cache.
     pub fn is_computed(&self) -> bool {
         self.is_generated || self.is_rollup_column

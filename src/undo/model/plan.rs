@@ -4,7 +4,6 @@
 //! table.
 
 use super::catalog::{Catalog, CatalogCache};
-use super::column::{Bookkeeping, is_named_like_save_time};
 use super::consent_source::ConsentSource;
 use super::foreign_key::TargetForeignKey;
 use super::rollup_limits::{AffectedLimits, RollupLimits};
@@ -103,17 +102,10 @@ impl UndoPlan {
     }
 
     /// Returns the columns of `target` that only a trigger can give another value than the undo does.
-    /// Columns such as `updated_at` are omitted, because they are expected to change.
     pub fn compared_columns(&self, target: &UndoTarget) -> Vec<String> {
         let mut columns = target.audited();
         columns.retain(|name| {
-            let is_bookkeeping = match target.columns[name].bookkeeping {
-                Some(Bookkeeping::TriggerTime) => is_named_like_save_time(name),
-                other => other == Some(Bookkeeping::TriggerVersion),
-            };
-            target.is_restored_exactly(name)
-                && !self.may_cascade_into(&target.relatives, name)
-                && !is_bookkeeping
+            target.is_restored_exactly(name) && !self.may_cascade_into(&target.relatives, name)
         });
         columns
     }

@@ -226,10 +226,7 @@ impl<'a> UndoAttempt<'a> {
         let consents = ConsentCheck::before_writes(plan);
         let triggers = FiredTriggers::of(plan);
         let start = (!triggers.is_empty()).then(|| LogPosition::next(undo.layout));
-        let mut intended = Vec::new();
-        if !triggers.is_empty() || !written.triggers.is_empty() {
-            intended = decisions.intended_rows(plan);
-        }
+        let intended = decisions.intended_rows(plan, !triggers.is_empty());
 
         let result = read_back::write_and_verify(plan, &triggers, &mut self.findings);
         decisions.trigger_values.after_writes(plan, &intended);
@@ -242,7 +239,8 @@ impl<'a> UndoAttempt<'a> {
         triggers.find_deferred(plan, &mut self.findings);
         if let Some(start) = start {
             let staying = &decisions.rows[first_row..];
-            side_effects::review(undo, plan, start, staying, &mut self.findings);
+            let values = &mut decisions.trigger_values;
+            side_effects::review(undo, plan, start, staying, values, &mut self.findings);
         }
         written
             .consents

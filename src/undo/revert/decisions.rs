@@ -114,14 +114,16 @@ impl<'a> Decisions<'a> {
         self.keep_whole_transaction(plan, first_row);
     }
 
-    /// Returns what the plan should leave in the rows that older transactions may have changed too.
-    pub fn intended_rows(&mut self, plan: &UndoPlan) -> Vec<IntendedRows> {
-        if !self.has_older {
-            return Vec::new();
-        }
+    /// Returns what the plan should leave in the rows that older transactions may have changed too,
+    /// if triggers can change them.
+    pub fn intended_rows(&mut self, plan: &UndoPlan, has_triggers: bool) -> Vec<IntendedRows> {
         self.trigger_values.before_writes(plan, |target, write| {
-            let number = self.overview.row_number(self.position, target, write);
-            number.is_some()
+            has_triggers
+                && self.has_older
+                && self
+                    .overview
+                    .row_number(self.position, target, write)
+                    .is_some()
         })
     }
 
