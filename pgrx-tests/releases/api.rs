@@ -8,7 +8,7 @@ use std::path::Path;
 const RELEASED_API: &str = include_str!("api.txt");
 
 /// The lines of `api.txt` that this release removes on purpose, each with an upgrade step.
-const REMOVED: &[&str] = &["metric community_core_column_unprotected_objects"];
+const REMOVED: &[&str] = &[];
 
 /// Returns the lines of `api.txt` that the database and this checkout no longer offer.
 fn lost(database: &Database) -> Vec<String> {
