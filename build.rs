@@ -2,9 +2,9 @@
 
 /// The functions of PostgreSQL that `src/pg/unwinding/` wraps.
 const WRAPPED: &str = "
-    CopyErrorData DecrTupleDescRefCount errfinish errstart FreeExecutorState MemoryContextDelete
-    MemoryContextRegisterResetCallback pfree RelationClose relation_close SPI_cursor_close
-    SPI_finish";
+    AllocSetContextCreateInternal CopyErrorData DecrTupleDescRefCount errfinish errstart
+    FreeExecutorState MemoryContextDelete MemoryContextRegisterResetCallback pfree RelationClose
+    relation_close SPI_cursor_close SPI_finish";
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
@@ -17,7 +17,7 @@ fn main() {
         }
     } else {
         println!(
-            "cargo::warning=community_core supports only Linux: on macOS, errors lose their fields, can show private rows, and can restart the server"
+            "cargo::warning=community_core supports only Linux: on macOS, errors can show private rows and can restart the server"
         );
     }
     #[cfg(feature = "pg_test")]

@@ -64,7 +64,7 @@ pub fn repeats_stored_value(table: Oid, column: StoredColumn, new: &TriggerTuple
 /// rows are locked, so that no other transaction ends a conflict before PostgreSQL looks for it.
 fn lock_conflicts(table: Oid, columns: &[i16], new: &TriggerTuple) -> Vec<Conflict> {
     loop {
-        pgrx::check_for_interrupts!();
+        pgrx::check_for_interrupts();
         let search = || readable_conflicts(table, new, ConflictSearch::KeysWith(columns));
         let conflicts = Snapshot::Latest.run(search);
         // Search again if another transaction has changed or deleted a row meanwhile.

@@ -15,21 +15,7 @@ fn main() -> Result<(), Box<dyn Error + Send + Sync>> {
     let control = ControlFile::from_path_with_cargo_version(control, env!("CARGO_PKG_VERSION"))?;
     let entities = decode_entities(&section)?.into_iter();
     let entities = entities.chain([SqlGraphEntity::ExtensionRoot(control)]);
-    let mut script = PgrxSql::build(entities, env!("CARGO_PKG_NAME").to_owned(), false)?;
-    order_dependencies(&mut script);
+    let script = PgrxSql::build(entities, env!("CARGO_PKG_NAME").to_owned(), false)?;
     script.write(&mut std::io::stdout())?;
     Ok(())
-}
-
-/// Makes each build write the same script. pgrx adds the dependencies in the order of a hash table, and that order decides
-/// between statements that could come in either.
-fn order_dependencies(script: &mut PgrxSql) {
-    let graph = &mut script.graph;
-    let dependency = |edge| Some((graph.edge_endpoints(edge)?, *graph.edge_weight(edge)?));
-    let mut all = Vec::from_iter(graph.edge_indices().filter_map(dependency));
-    all.sort();
-    graph.clear_edges();
-    for ((from, to), kind) in all {
-        graph.add_edge(from, to, kind);
-    }
 }

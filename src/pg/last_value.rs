@@ -15,6 +15,7 @@ use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, columns, scan, triggers};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::rollback;
+use crate::pg::trees::nodes::is_a;
 use crate::pg::{rollup_write, writer};
 use pgrx::PgSqlErrorCode::{ERRCODE_INTERNAL_ERROR, ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE};
 use pgrx::pg_sys::CommandTag::{CMDTAG_DELETE, CMDTAG_TRUNCATE_TABLE, CMDTAG_UPDATE};
@@ -161,7 +162,7 @@ fn may_draw(table: &PgRelation, column: i16) -> bool {
     // whose tag tells its struct. Neither function evaluates it.
     unsafe {
         let default = pg_sys::build_column_default(table.as_ptr(), column.into());
-        let is_harmless = pgrx::is_a(default, pg_sys::NodeTag::T_FuncExpr)
+        let is_harmless = is_a(default, pg_sys::NodeTag::T_FuncExpr)
             && [pg_sys::F_GEN_RANDOM_UUID, pg_sys::F_CLOCK_TIMESTAMP]
                 .contains(&(*default.cast::<pg_sys::FuncExpr>()).funcid.to_u32());
         !is_harmless && pg_sys::contain_volatile_functions(default)

@@ -90,8 +90,8 @@ fn error_data(trigger: &PgTrigger, refusal: &Refusal) -> pg_sys::ErrorData {
         funcname: c"community_core".as_ptr(),
         message: utf8::to_server(refusal.report.message()),
         hint: utf8::to_server(refusal.report.hint().unwrap_or_default()),
-        schema_name: utf8::to_server(table.namespace()),
-        table_name: utf8::to_server(table.name()),
+        schema_name: utf8::to_server(&table.namespace()),
+        table_name: utf8::to_server(&table.name()),
         column_name: utf8::to_server(&refusal.column),
         constraint_name: utf8::to_server(&refusal.constraint),
         ..Default::default()

@@ -65,7 +65,8 @@ impl ChoiceNames {
             .match_key()
             .map(|column| quote_ident(column))
             .collect();
-        let schema = choice.schema.as_deref().unwrap_or(choices.namespace());
+        let own_schema = choices.namespace();
+        let schema = choice.schema.as_deref().unwrap_or(&own_schema);
         let equal = types.iter().map(|oid| operators::equal(*oid, *oid));
 
         ChoiceNames {

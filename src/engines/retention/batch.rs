@@ -385,7 +385,7 @@ pub fn apply(
                 .spec
                 .log_schema
                 .as_deref()
-                .unwrap_or(table.namespace()),
+                .unwrap_or(&table.namespace()),
             &policy.spec.log,
         ]
         .map(quote_ident)

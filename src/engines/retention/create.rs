@@ -77,7 +77,7 @@ pub fn create(
     };
     let work = || {
         let schema = policy.spec.log_schema.as_deref();
-        make_log(schema.unwrap_or(relation.namespace()), &policy, owner);
+        make_log(schema.unwrap_or(&relation.namespace()), &policy, owner);
         check::require_valid(table, &policy.spec);
         let now = pgrx::datum::datetime_support::now();
         Batch::of(&relation, &policy, policy.cutoff(now)).require_plannable();

@@ -486,7 +486,7 @@ fn scale(of: (Oid, i32)) -> i32 {
         // The scale is a signed number in the low 11 bits, so sign-extend it for types such as
         // `numeric(5, -2)`.
         (pg_sys::NUMERICOID, modifier @ 0..) => {
-            (((modifier - pg_sys::VARHDRSZ as i32) & 0x7ff) ^ 1024) - 1024
+            (((modifier - pg_sys::VARHDRSZ) & 0x7ff) ^ 1024) - 1024
         }
         (pg_sys::NUMERICOID, _) => i32::MAX,
         _ => 0,

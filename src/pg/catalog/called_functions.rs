@@ -6,7 +6,7 @@
 //! because every connection would have to plan that query at its first write.
 
 use super::lookup;
-use super::scan::{self, CatalogObject};
+use super::scan::{self, CatalogObject, fixed_columns};
 use pgrx::FromDatum;
 use pgrx::pg_sys::{self, Oid};
 use rustc_hash::FxHashSet;
@@ -110,8 +110,7 @@ impl NameResolution {
                 (!is_null).then_some(value)
             };
 
-            let language =
-                (*pg_sys::heap_tuple_get_struct::<pg_sys::FormData_pg_proc>(row)).prolang;
+            let language = (*fixed_columns::<pg_sys::FormData_pg_proc>(row)).prolang;
             let has_standard_body = column(pg_sys::Anum_pg_proc_prosqlbody).is_some();
             let is_path = |setting: &[u8]| setting.starts_with(b"search_path=");
             let has_path = column(pg_sys::Anum_pg_proc_proconfig)

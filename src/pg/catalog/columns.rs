@@ -1,7 +1,7 @@
 //! Reads the columns of a relation from the latest catalog, without a query and without a lock on
 //! the relation.
 
-use super::scan::CatalogIndex;
+use super::scan::{CatalogIndex, fixed_columns};
 use pgrx::pg_sys::{self, Oid};
 
 /// `pg_attribute_relid_attnum_index`.
@@ -83,8 +83,7 @@ pub fn all(relation: Oid) -> Vec<Column> {
     BY_NUMBER.scan(&[relation], |row, _| {
         // SAFETY: a row of pg_attribute begins with the fields of this struct, which are never
         // NULL.
-        let attribute =
-            unsafe { &*pg_sys::heap_tuple_get_struct::<pg_sys::FormData_pg_attribute>(row) };
+        let attribute = unsafe { &*fixed_columns::<pg_sys::FormData_pg_attribute>(row) };
         if attribute.attnum > 0 && !attribute.attisdropped {
             all.push(Column::of(attribute));
         }
@@ -110,7 +109,7 @@ pub fn indexed(table: Oid) -> Vec<i16> {
     // SAFETY: a row of pg_index begins with the fields of this struct. The last of them holds
     // `indnatts` numbers.
     INDEXES.scan(&[table], |row, _| unsafe {
-        let index = pg_sys::heap_tuple_get_struct::<pg_sys::FormData_pg_index>(row);
+        let index = fixed_columns::<pg_sys::FormData_pg_index>(row);
         let first = (&raw const (*index).indkey.values).cast::<i16>();
         numbers.extend(std::slice::from_raw_parts(
             first,

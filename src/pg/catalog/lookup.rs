@@ -1,5 +1,6 @@
 //! Looks up relations and columns in the catalog. Acquires no lock and needs no privilege.
 
+use super::scan::fixed_columns;
 use crate::pg::query::{self, Snapshot};
 use pgrx::PgList;
 use pgrx::pg_sys::{self, Oid};
@@ -115,7 +116,7 @@ pub fn owner(relation: Oid) -> Option<Oid> {
         let row =
             pg_sys::SearchSysCache1(pg_sys::SysCacheIdentifier::RELOID as i32, relation.into());
         row.as_ref()?;
-        let owner = (*pg_sys::heap_tuple_get_struct::<pg_sys::FormData_pg_class>(row)).relowner;
+        let owner = (*fixed_columns::<pg_sys::FormData_pg_class>(row)).relowner;
         pg_sys::ReleaseSysCache(row);
         Some(owner)
     }

@@ -66,7 +66,7 @@ fn quoted_list(items: impl IntoIterator<Item: AsRef<str>>, quote: fn(&str) -> St
 
 /// Returns the quoted `schema.table`, whatever the search path is.
 pub fn qualified_name(relation: &PgRelation) -> String {
-    quote_qualified(relation.namespace(), relation.name())
+    quote_qualified(&relation.namespace(), &relation.name())
 }
 
 /// Finds a relation. The current user needs no USAGE privilege on the schema.
@@ -150,7 +150,7 @@ pub fn column(relation: &PgRelation, name: &str) -> Column {
         .tuple_desc()
         .iter()
         .find(|attribute| !attribute.is_dropped() && attribute.name() == name)
-        .map(Column::of)
+        .map(|attribute| Column::of(&attribute))
         .unwrap_or_else(|| error::raise(error::undefined_column(&qualified_name(relation), name)))
 }
 

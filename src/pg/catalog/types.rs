@@ -1,6 +1,7 @@
 //! Reads types and functions from PostgreSQL's caches. A connection's first write needs them, and
 //! planning one query of the catalog would take longer than that write.
 
+use super::scan::fixed_columns;
 use super::{columns, lookup};
 use crate::error;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
@@ -59,7 +60,7 @@ impl PgType {
         let valid = |oid: Oid| (oid != Oid::INVALID).then_some(oid);
         // SAFETY: a row of pg_type begins with the fields of this struct, which are never NULL.
         cached(SysCacheIdentifier::TYPEOID, oid, |row| unsafe {
-            let fixed = &*pg_sys::heap_tuple_get_struct::<pg_sys::FormData_pg_type>(row);
+            let fixed = &*fixed_columns::<pg_sys::FormData_pg_type>(row);
             PgType {
                 name: lookup::text(fixed.typname.data.as_ptr()).unwrap_or_default(),
                 kind: fixed.typtype as u8,
@@ -81,7 +82,7 @@ impl PgFunction {
         // SAFETY: a row of pg_proc begins with the fields of this struct. The last of them holds
         // `pronargs` types.
         cached(SysCacheIdentifier::PROCOID, oid, |row| unsafe {
-            let fixed = pg_sys::heap_tuple_get_struct::<pg_sys::FormData_pg_proc>(row);
+            let fixed = fixed_columns::<pg_sys::FormData_pg_proc>(row);
             let arguments = (&raw const (*fixed).proargtypes.values).cast::<Oid>();
             PgFunction {
                 schema: lookup::text(pg_sys::get_namespace_name((*fixed).pronamespace))

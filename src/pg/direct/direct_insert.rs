@@ -11,11 +11,12 @@ use crate::pg::direct::plain::{Author, is_plain};
 use crate::pg::query::parameter_list;
 use crate::pg::rows::row::StoredColumn;
 use crate::pg::rows::sent_rows::{SendMethod, SentRow, send};
+use crate::pg::trees::nodes::is_a;
 use crate::pg::unguarded;
 use crate::pg::utf8;
+use pgrx::PgList;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{self, NodeTag, Oid};
-use pgrx::{PgList, is_a};
 use std::ptr::null_mut;
 use std::rc::Rc;
 
@@ -103,7 +104,7 @@ impl DirectInsert {
             let caller = pg_sys::MemoryContextSwitchTo(memory);
             let row = columns.map(|columns| {
                 let columns = pg_sys::copyObjectImpl(columns.cast()).cast();
-                let described = pg_sys::CreateTupleDescCopyConstr(relation.rd_att);
+                let described = pg_sys::CreateTupleDescCopyConstr((*relation.as_ptr()).rd_att);
                 let slot =
                     pg_sys::MakeTupleTableSlot(described, &raw const pg_sys::TTSOpsHeapTuple);
                 let context = pg_sys::CreateStandaloneExprContext();

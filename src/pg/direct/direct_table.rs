@@ -224,7 +224,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         initial: [DirectValue; COLUMNS],
     ) -> Option<LockedRow> {
         loop {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             match self.try_lock(key, if_busy) {
                 Attempt::Locked(place) => return Some(place),
                 Attempt::Busy => return None,
@@ -366,7 +366,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
             let is_there = (*(*relation).rd_rel).relam == pg_sys::HEAP_TABLE_AM_OID
                 && self
                     .table
-                    .has_page(pgrx::itemptr::item_pointer_get_block_number_no_check(place))
+                    .has_page(pgrx::itemptr::item_pointer_get_both(place).0)
                 && pg_sys::table_tuple_fetch_row_version(relation, &mut place, &mut dirty, found)
                 && varlena_bytes::of(self.value(0, pg_sys::TEXTOID)) == key.as_bytes();
             if !is_there {

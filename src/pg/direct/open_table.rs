@@ -121,7 +121,7 @@ pub(in crate::pg) fn lock(table: Oid, own_triggers: &[&str]) -> Rc<Cached<Descri
             error::raise(error::not_a_table(&catalog::qualified_name(&relation)));
         }
         let owner = catalog::owner(&relation);
-        let column = |column: &pg_sys::FormData_pg_attribute| {
+        let column = |column: pg_sys::FormData_pg_attribute| {
             let name = lookup::column_name(table, column.attnum);
             (name.unwrap_or_default(), column.atttypid)
         };
@@ -295,7 +295,7 @@ impl OpenTable {
 
     /// Runs `write` in the executor's per-tuple memory context, and resets that afterwards.
     pub fn write_row(&self, write: impl FnOnce()) {
-        pgrx::check_for_interrupts!();
+        pgrx::check_for_interrupts();
         let state = self.executor.state;
         // SAFETY: the state has memory for one row, which nothing reads once the row is stored.
         unsafe {

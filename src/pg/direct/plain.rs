@@ -110,7 +110,7 @@ pub(in crate::pg) unsafe fn is_plain_table(
     // trees are copied before anything reads the catalog, which can replace that description.
     unsafe {
         let table = PgRelation::from_pg(relation);
-        let is_plain_column = |column: &pg_sys::FormData_pg_attribute| {
+        let is_plain_column = |column: pg_sys::FormData_pg_attribute| {
             column.attisdropped || is_builtin(column.atttypid) && column.attgenerated == 0
         };
 

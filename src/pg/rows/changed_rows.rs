@@ -8,10 +8,10 @@ use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::rows::transition_tables::{read_values, start_reading};
 use crate::pg::rows::varlena_bytes;
 use crate::pg::unguarded;
+use pgrx::PgMemoryContexts;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::Datum;
 use pgrx::prelude::*;
-use pgrx::{PgMemoryContexts, PgTupleDesc, varlena};
 use std::ffi::CStr;
 use std::mem::ManuallyDrop;
 use std::ptr::null_mut;
@@ -62,7 +62,7 @@ pub fn each_changed_row(
             (count > 1).then(|| PgMemoryContexts::new("community_core changed row")),
         );
         for _ in 0..count {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             for &(rows, pointer, slot) in readers.iter().flatten() {
                 pg_sys::tuplestore_select_read_pointer(rows, pointer);
                 pg_sys::tuplestore_gettupleslot(rows, true, false, slot);
@@ -134,7 +134,7 @@ impl ChangedRow<'_> {
             // also of a TOAST pointer.
             let [old, new] = [old, new].map(|value| unsafe {
                 let start = value.cast_mut_ptr::<pg_sys::varlena>();
-                std::slice::from_raw_parts(start.cast::<u8>(), varlena::varsize_any(start))
+                std::slice::from_raw_parts(start.cast::<u8>(), varlena_bytes::stored_size(start))
             });
             if old == new || self.size(RowSide::Old, place) != self.size(RowSide::New, place) {
                 return old != new;
@@ -157,20 +157,22 @@ impl ChangedRow<'_> {
         // context, and so outlive the call that copies them into the result. `jsonb_format::object`
         // returns a valid jsonb.
         unsafe {
-            let slot = self.slots[side as usize];
-            let descriptor = PgTupleDesc::from_pg_unchecked((*slot).tts_tupleDescriptor);
+            let descriptor = (*self.slots[side as usize]).tts_tupleDescriptor;
             let mut members = Vec::with_capacity(places.len());
             let mut json_nulls = Vec::new();
             for &place in places {
                 let column = self.columns[place];
-                let Some(attribute) = descriptor.get(column.number as usize - 1) else {
+                let index = i32::from(column.number) - 1;
+                if !(0..(*descriptor).natts).contains(&index) {
                     continue;
-                };
+                }
                 let value = match replace(place).and_then(IntoDatum::into_datum) {
                     Some(other) => json_value(Some(other), pg_sys::JSONBOID),
                     None => json_value(self.value(side, place), column.type_oid),
                 };
-                let name = CStr::from_ptr(attribute.attname.data.as_ptr()).to_bytes();
+                // `PgTupleDesc::get` returns a copy, whose name would not outlive this iteration.
+                let attribute = pg_sys::TupleDescAttr!(descriptor, index).get();
+                let name = CStr::from_ptr((&raw const (*attribute).attname).cast()).to_bytes();
                 if matches!(value, JsonbElement::Null) && self.value(side, place).is_some() {
                     json_nulls.push((name, value));
                 }
@@ -207,7 +209,7 @@ unsafe fn json_value<'a>(value: Option<Datum>, type_oid: pg_sys::Oid) -> JsonbEl
         let number = |number: pg_sys::Numeric| {
             JsonbElement::Number(std::slice::from_raw_parts(
                 number.cast(),
-                varlena::varsize_any(number.cast()),
+                varlena_bytes::stored_size(number.cast()),
             ))
         };
         if type_oid == pg_sys::NUMERICOID {

@@ -22,7 +22,7 @@ impl CheckConstraint {
         // of its descriptor with NUL-terminated texts. Nothing here reads the catalog, so no
         // invalidation replaces the descriptor meanwhile.
         let stored = unsafe {
-            let Some(constraints) = (*table.rd_att).constr.as_ref() else {
+            let Some(constraints) = table.tuple_desc().constraints().as_ref() else {
                 return Vec::new();
             };
             let checks =

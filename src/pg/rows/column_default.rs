@@ -19,7 +19,7 @@ impl ColumnDefault {
             .filter_map(|table| {
                 let columns = table.tuple_desc();
                 let column = columns.iter().find(|column| column.name() == name)?;
-                Some((table, *column))
+                Some((table, column))
             })
             .collect();
 

@@ -1,6 +1,7 @@
 //! Reads single strings of a `jsonb` argument in place, which needs no limit, or copies its text up
 //! to a limit.
 
+use super::varlena_bytes;
 use crate::error;
 use crate::pg::sql_type::sql_type;
 use crate::pg::utf8;
@@ -18,7 +19,7 @@ impl JsonbArgument {
     pub fn text(&self, limit: usize) -> String {
         // SAFETY: the document is a detoasted varlena. Its size is checked first, because printing
         // copies it.
-        let size = unsafe { pgrx::varsize_any(self.0.cast()) };
+        let size = unsafe { varlena_bytes::stored_size(self.0.cast()) };
         if size > limit {
             error::raise(error::argument_too_large(size, limit, "bytes"));
         }

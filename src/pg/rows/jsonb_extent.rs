@@ -17,7 +17,7 @@ impl JsonbExtent {
         let mut open = Vec::new();
         extent.add(value, 1, &mut open);
         while let Some((container, level)) = open.pop() {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             extent.depth = extent.depth.max(level);
             for child in jsonb_format::all_children(container) {
                 extent.add(child, level + 1, &mut open);

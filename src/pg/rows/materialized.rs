@@ -54,7 +54,7 @@ unsafe impl<Row: IntoHeapTuple> RetAbi for TableIterator<'_, Row> {
 
             pg_sys::MemoryContextSwitchTo(of_row.value());
             for row in rows.0 {
-                pgrx::check_for_interrupts!();
+                pgrx::check_for_interrupts();
                 let tuple = row.into_heap_tuple(result.expectedDesc);
                 pg_sys::tuplestore_puttuple(result.setResult, tuple);
                 of_row.reset();

@@ -137,7 +137,7 @@ fn require_moved_rows(trigger: &PgTrigger, table: &PgRelation) {
     unsafe {
         let (_, slot) = start_reading(trigger, old_rows);
         while !missing.is_empty() && pg_sys::tuplestore_gettupleslot(old_rows, true, false, slot) {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             missing.remove(&hash(table, slot));
         }
         pg_sys::ExecDropSingleTupleTableSlot(slot);

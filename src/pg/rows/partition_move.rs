@@ -73,7 +73,7 @@ impl UpdatedRow {
         // nobody else changes its header. With `keep_buf`, heap_fetch leaves the page pinned
         // whenever it sets `t_data`, even for a row that is not visible.
         unsafe {
-            if (*partition.rd_rel).relam != pg_sys::HEAP_TABLE_AM_OID {
+            if (*(*partition.as_ptr()).rd_rel).relam != pg_sys::HEAP_TABLE_AM_OID {
                 return false;
             }
             let own = &raw mut pg_sys::SnapshotSelfData;

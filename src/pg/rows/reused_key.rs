@@ -24,11 +24,11 @@ pub fn is_reused(trigger: &PgTrigger, index: Oid) -> bool {
     // operator class. No row that a running transaction has deleted is pruned, so SnapshotAny finds
     // it. After an ERROR the abort ends the scan.
     unsafe {
-        let Some(form) = index.rd_index.as_ref().filter(|form| {
+        let Some(form) = (*index.as_ptr()).rd_index.as_ref().filter(|form| {
             form.indisvalid
                 && form.indrelid == table.oid()
-                && (*index.rd_rel).relam == pg_sys::BTREE_AM_OID
-                && table.rd_tableam == pg_sys::GetHeapamTableAmRoutine()
+                && (*(*index.as_ptr()).rd_rel).relam == pg_sys::BTREE_AM_OID
+                && (*table.as_ptr()).rd_tableam == pg_sys::GetHeapamTableAmRoutine()
         }) else {
             return true;
         };
@@ -36,15 +36,19 @@ pub fn is_reused(trigger: &PgTrigger, index: Oid) -> bool {
         let mut keys = vec![pg_sys::ScanKeyData::default(); form.indnkeyatts as usize];
         for (i, key) in keys.iter_mut().enumerate() {
             let (number, mut is_null) = (*form.indkey.values.as_ptr().add(i), false);
-            let value = pg_sys::heap_getattr(new, number.into(), table.rd_att, &mut is_null);
+            let value =
+                pg_sys::heap_getattr(new, number.into(), (*table.as_ptr()).rd_att, &mut is_null);
             if is_null {
                 return false;
             }
-            let (family, of) = (*index.rd_opfamily.add(i), *index.rd_opcintype.add(i));
+            let (family, of) = (
+                *(*index.as_ptr()).rd_opfamily.add(i),
+                *(*index.as_ptr()).rd_opcintype.add(i),
+            );
             let equal = pg_sys::BTEqualStrategyNumber as u16;
             let operator = pg_sys::get_opfamily_member(family, of, of, equal as i16);
             pg_sys::ScanKeyInit(key, number, equal, pg_sys::get_opcode(operator), value);
-            key.sk_collation = *index.rd_indcollation.add(i);
+            key.sk_collation = *(*index.as_ptr()).rd_indcollation.add(i);
         }
 
         let (any, count) = (&raw mut pg_sys::SnapshotAnyData, keys.len() as i32);

@@ -1,6 +1,7 @@
 //! Sets of rows that SQL reads by a name: transition tables, and rows that were copied out of them
 //! as bytes.
 
+use super::varlena_bytes;
 use crate::pg::catalog::{self, Column};
 use crate::pg::query::Connection;
 use crate::pg::rows::row::{StoredColumn, is_same};
@@ -64,16 +65,14 @@ impl RowChanges {
                 let [a, b] = [before, after].map(|slot| attribute(slot, column.number));
                 // Treat compressed and out-of-line values as changed. Detoasting them for each row
                 // would use up memory.
-                let is_packed = |value: pg_sys::Datum| {
-                    let value = value.cast_mut_ptr();
-                    pgrx::varatt_is_1b_e(value) || pgrx::varatt_is_4b_c(value)
-                };
+                let is_packed =
+                    |value: pg_sys::Datum| varlena_bytes::is_toasted(value.cast_mut_ptr());
                 !(column.length == -1 && a.into_iter().chain(b).any(is_packed))
                     && is_same(*column, a, b)
             };
 
             while next(old, before) && next(new, after) {
-                pgrx::check_for_interrupts!();
+                pgrx::check_for_interrupts();
                 if !columns.iter().all(is_kept) {
                     return false;
                 }
@@ -134,7 +133,7 @@ impl RowSet {
                 // Copied rows have NULLs in NOT NULL columns. JIT-compiled code trusts that
                 // constraint, and would read the later columns at wrong offsets. The copy of a
                 // descriptor has no constraints.
-                (*relation).md.tupdesc = pg_sys::CreateTupleDescCopy(self.table.rd_att)
+                (*relation).md.tupdesc = pg_sys::CreateTupleDescCopy((*self.table.as_ptr()).rd_att)
             } else {
                 (*relation).md.reliddesc = self.table.oid()
             }
@@ -168,7 +167,7 @@ impl RowSet {
         // SAFETY: the store holds rows of the table that the copier reads.
         self.with_slot(|slot| unsafe {
             while pg_sys::tuplestore_gettupleslot(self.store, true, false, slot) {
-                pgrx::check_for_interrupts!();
+                pgrx::check_for_interrupts();
                 keep(&copier.copy(slot));
             }
         });
@@ -179,7 +178,7 @@ impl RowSet {
         // SAFETY: the table is open. After an ERROR the transaction's abort releases the slot.
         unsafe {
             let kind = &raw const pg_sys::TTSOpsMinimalTuple;
-            let slot = pg_sys::MakeSingleTupleTableSlot(self.table.rd_att, kind);
+            let slot = pg_sys::MakeSingleTupleTableSlot((*self.table.as_ptr()).rd_att, kind);
             pg_sys::tuplestore_select_read_pointer(self.store, 0);
             pg_sys::tuplestore_rescan(self.store);
             let result = work(slot);
@@ -243,7 +242,7 @@ impl Copier {
         // SAFETY: both arrays have an entry for each column of the descriptor. Only fresh copies
         // are freed.
         unsafe {
-            let count = (*self.to.rd_att).natts as usize;
+            let count = self.to.tuple_desc().len();
             let (mut values, mut nulls) = (vec![pg_sys::Datum::null(); count], vec![true; count]);
             let mut fetched = Vec::new();
             for (from, to) in &self.columns {
@@ -259,8 +258,11 @@ impl Copier {
                 (values[place], nulls[place]) = (value, false);
             }
 
-            let tuple =
-                pg_sys::heap_form_tuple(self.to.rd_att, values.as_mut_ptr(), nulls.as_mut_ptr());
+            let tuple = pg_sys::heap_form_tuple(
+                (*self.to.as_ptr()).rd_att,
+                values.as_mut_ptr(),
+                nulls.as_mut_ptr(),
+            );
             let length = (*tuple).t_len;
             let row = std::slice::from_raw_parts((*tuple).t_data.cast::<u8>(), length as usize);
             let bytes = [&length.to_ne_bytes(), row].concat();

@@ -58,7 +58,7 @@ pub fn each_new_row(
     unsafe {
         let (_, slot) = start_reading(trigger, rows);
         while pg_sys::tuplestore_gettupleslot(rows, true, false, slot) {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             read_values(slot);
             let caller = pg_sys::MemoryContextSwitchTo(of_row.value());
             let values = send(slot, columns);

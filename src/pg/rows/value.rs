@@ -1,5 +1,6 @@
 //! Measures the values of a row. A value's size is known without reading or decompressing it.
 
+use super::varlena_bytes;
 use crate::pg::catalog::{self, Column};
 use crate::pg::rows::jsonb_argument::JsonbArgument;
 use crate::pg::rows::row::{StoredColumn, TriggerTuple, is_same};
@@ -71,7 +72,7 @@ impl MeasuredColumn {
         // SAFETY: the value has a variable length.
         value.map_or(
             0,
-            |value| unsafe { pg_sys::toast_raw_datum_size(value) } - pg_sys::VARHDRSZ,
+            |value| unsafe { pg_sys::toast_raw_datum_size(value) } - pg_sys::VARHDRSZ as usize,
         )
     }
 
@@ -81,7 +82,7 @@ impl MeasuredColumn {
         if let (Some(before), Some(after), -1) = (before, after, self.stored.length) {
             // SAFETY: each value begins with the number of bytes that it has in the row.
             let [before, after] = [before, after].map(|value| unsafe {
-                let length = pgrx::varlena::varsize_any(value.cast_mut_ptr());
+                let length = varlena_bytes::stored_size(value.cast_mut_ptr());
                 std::slice::from_raw_parts(value.cast_mut_ptr::<u8>(), length)
             });
             if before == after {

@@ -79,7 +79,7 @@ fn key_indexes(store: &PgRelation) -> Vec<PgRelation> {
     let is_key = |index: &PgRelation| {
         // SAFETY: the index is open, and `indkey` has an element for each of its columns.
         unsafe {
-            let form = &*index.rd_index;
+            let form = &*(*index.as_ptr()).rd_index;
             let columns = form.indkey.values.as_slice(form.indnatts as usize);
             form.indisready && form.indisunique && columns == [1, 2]
         }
@@ -106,7 +106,7 @@ fn insert_and_delete(store: &PgRelation, indexes: &[PgRelation], table: Oid, key
 
         let mut places = Vec::with_capacity(keys.len());
         for key in keys {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             values[1] = (*key).into();
             let (values, nulls) = (values.as_mut_ptr(), nulls.as_mut_ptr());
             let row = pg_sys::heap_form_tuple((*store).rd_att, values, nulls);

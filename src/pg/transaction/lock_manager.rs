@@ -39,7 +39,7 @@ pub fn wait_for((relation, mode): TableLock, deadline: Option<Instant>) {
     with_settings(&[(c"lock_timeout", &timeout)], lock);
     // The timeout can fire just as the lock is granted. Its pending interrupt would then cancel
     // later work, outside the subtransaction that expects it.
-    pgrx::check_for_interrupts!();
+    pgrx::check_for_interrupts();
 }
 
 /// Acquires the lock and returns true, unless it would have to wait.

@@ -110,7 +110,7 @@ pub fn is_pending(key: BufferKey) -> bool {
 /// Raises 54001 when `round` reaches [`MOST_ROUNDS`]. Applying rows can buffer further rows, so
 /// cyclic data would otherwise loop forever.
 pub fn require_progress(round: usize, table: Oid) {
-    pgrx::check_for_interrupts!();
+    pgrx::check_for_interrupts();
     if round == MOST_ROUNDS {
         let name = lookup::RelationName::of(table).unwrap_or_default();
         error::raise(error::endless_changes(&name.to_string()));

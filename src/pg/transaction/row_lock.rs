@@ -47,7 +47,7 @@ pub fn may_be_held(table: Oid, place: ItemPointerData) -> bool {
     // SAFETY: heap_fetch checks the place, and returns true with the row's page pinned. The page's
     // lock keeps the fields of the header consistent while they are copied.
     let (writers, flags) = unsafe {
-        if table.rd_tableam != pg_sys::GetHeapamTableAmRoutine() {
+        if (*table.as_ptr()).rd_tableam != pg_sys::GetHeapamTableAmRoutine() {
             return true;
         }
         let (any, mut page) = (&raw mut pg_sys::SnapshotAnyData, 0);

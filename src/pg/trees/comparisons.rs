@@ -5,7 +5,7 @@
 //! forms have no syntax for the schema of their operator. PostgreSQL then casts both sides to
 //! `text`, and `Hold` no longer equals `hold`. The same happens to a view in a dump.
 
-use super::nodes::{cast, items, nth, pointers};
+use super::nodes::{cast, is_a, items, nth, pointers};
 use super::view_inputs::copy_of_query;
 use crate::error;
 use crate::pg::catalog::lookup::is_builtin;
@@ -13,7 +13,7 @@ use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{operators, type_name};
 use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::pg_sys::{self, CoercionForm, Node, NodeTag, Oid, OpExpr};
-use pgrx::{PgList, is_a, pg_guard};
+use pgrx::{PgList, pg_guard};
 use std::ffi::c_void;
 
 #[derive(Clone, Copy)]

@@ -1,9 +1,10 @@
 //! Adds the default arguments that a call omits. The parser leaves that to the planner, so
 //! `is_fresh(at)` looks immutable although its second argument defaults to `now()`.
 
+use super::nodes::is_a;
 use crate::pg::catalog::lookup;
+use pgrx::pg_guard;
 use pgrx::pg_sys::{self, Node, NodeTag};
-use pgrx::{is_a, pg_guard};
 use std::ffi::c_void;
 
 /// Completes each call in the tree. Unlike `expression_planner`, this runs no function.

@@ -1,9 +1,10 @@
 //! Rewrites `spent / earned` as `spent / NULLIF(earned, 0)`, so that a zero gives NULL instead of
 //! an error. Also covers `%`, `div` and `mod`.
 
+use super::nodes::is_a;
 use crate::pg::catalog::lookup::{is_builtin, text};
 use pgrx::pg_sys::{self, Node, NodeTag, Oid};
-use pgrx::{PgBox, PgList, is_a, pg_guard};
+use pgrx::{PgBox, PgList, pg_guard};
 use std::ffi::c_void;
 
 /// The types of divisors whose zero raises an error.

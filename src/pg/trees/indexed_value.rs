@@ -4,11 +4,10 @@
 //! `date(at)` with `is_human = true`. So this compares simplified trees, as the planner does.
 
 use super::expression::Expression;
-use super::nodes::{cast, pointers};
+use super::nodes::{cast, is_a, pointers};
 use crate::pg::catalog::lookup;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
-use pgrx::is_a;
 use pgrx::pg_sys::{self, Node, NodeTag, Oid};
 use std::ffi::{CStr, CString};
 

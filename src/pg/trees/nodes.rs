@@ -1,8 +1,17 @@
 //! Accesses the nodes and lists of PostgreSQL's trees.
 
-use pgrx::pg_sys::{self, List, Node, NodeTag, Query, RangeTblEntry};
-use pgrx::{PgList, is_a};
+use pgrx::PgList;
+use pgrx::pg_sys::{self, List, Node, NodeTag, PgNode, Query, RangeTblEntry};
 use std::ffi::CStr;
+
+/// Checks whether the node has this tag. NULL has none.
+///
+/// # Safety
+/// `node` is NULL or a node.
+pub(in crate::pg) unsafe fn is_a(node: *mut Node, tag: NodeTag) -> bool {
+    // SAFETY: the caller passes NULL or a node.
+    unsafe { Node::is_a_ptr(node, tag) }
+}
 
 /// Returns `None` unless the node has this tag.
 ///

@@ -1,10 +1,11 @@
 //! Lets an expression over a table name that table, as in `comments.deleted_at IS NULL`, although
 //! its alias is `t`.
 
+use super::nodes::is_a;
 use crate::error;
 use crate::pg::catalog::lookup::{RelationName, text};
 use pgrx::pg_sys::{self, ColumnRef, Node, NodeTag, ParseNamespaceItem, ParseState};
-use pgrx::{PgList, is_a, pg_guard};
+use pgrx::{PgList, pg_guard};
 use std::ffi::{CStr, c_void};
 use std::ptr::null_mut;
 

@@ -1,11 +1,11 @@
 //! Reads PostgreSQL's expression trees.
 
-use super::nodes::{items, pointers};
+use super::nodes::{is_a, items, pointers};
 use crate::pg::catalog::lookup::{is_builtin, text};
 use crate::pg::query::record::output;
 use crate::pg::utf8;
 use pgrx::pg_sys::{self, Node, NodeTag, Oid};
-use pgrx::{FromDatum, is_a, pg_guard};
+use pgrx::{FromDatum, pg_guard};
 use std::collections::BTreeSet;
 use std::ffi::c_void;
 

@@ -1,10 +1,12 @@
-//! Propagates a PostgreSQL ERROR through Rust frames without losing its fields or raising a second
-//! error while unwinding.
+//! Propagates a PostgreSQL ERROR through Rust frames without exposing a private row or raising a
+//! second error while unwinding.
 //!
 //! pgrx catches each ERROR of PostgreSQL, unwinds the Rust frames with a panic, and raises the
-//! ERROR again. In doing so, it drops most fields of the error ([`error_fields`]), and its
-//! destructors call PostgreSQL ([`destructors`]). pgrx has no hook for either. So
-//! `build.rs` passes `--wrap=f` to the linker for a few functions `f` of PostgreSQL. Each
+//! ERROR again. The error may show a row that the client may not read ([`row_detail`]), catching it
+//! needs memory ([`catching`]), and destructors call PostgreSQL ([`destructors`]). pgrx has no hook
+//! for any of these.
+//!
+//! So `build.rs` passes `--wrap=f` to the linker for a few functions `f` of PostgreSQL. Each
 //! call of `f` in this library then reaches `__wrap_f`, and `__real_f` is PostgreSQL's function.
 //! Callers need no changes.
 //!
@@ -15,9 +17,9 @@
 
 // The linker of macOS has no `--wrap`.
 #[cfg(not(target_os = "macos"))]
-mod destructors;
+mod catching;
 #[cfg(not(target_os = "macos"))]
-mod error_fields;
+mod destructors;
 pub(in crate::pg) mod garbage;
 #[cfg(not(target_os = "macos"))]
 mod reset_callbacks;

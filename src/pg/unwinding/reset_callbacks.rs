@@ -5,7 +5,7 @@
 //! that is still borrowed and half changed. See [`crate::pg::allocator`].
 
 use crate::pg::allocator;
-use pgrx::pg_sys::{MemoryContext, MemoryContextCallback};
+use pgrx::pg_sys::{self, MemoryContext, MemoryContextCallback};
 use std::ffi::c_void;
 
 unsafe extern "C-unwind" {
@@ -21,6 +21,12 @@ unsafe extern "C-unwind" fn register(memory: MemoryContext, callback: *mut Memor
     // SAFETY: a context calls its callbacks before it frees its memory. An ERROR may jump over this
     // frame, which owns nothing.
     unsafe {
+        // pgrx marks a caught ERROR with a callback of ErrorContext, and must find it there again.
+        // Otherwise each rethrow would add a copy to the error stack, which has only five slots.
+        if memory == pg_sys::ErrorContext {
+            return __real_MemoryContextRegisterResetCallback(memory, callback);
+        }
+
         let bytes = size_of::<MemoryContextCallback>();
         let wrapper = MemoryContextAllocZero(memory, bytes).cast::<MemoryContextCallback>();
         (*wrapper).func = Some(call_unless_exiting);

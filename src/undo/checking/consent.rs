@@ -142,7 +142,7 @@ impl ConsentCheck {
                 keys.into_iter().map(move |key| (write, key))
             });
             for (write, key) in keys {
-                pgrx::check_for_interrupts!();
+                pgrx::check_for_interrupts();
                 let consents = rule.consents_of(&key);
                 let Some(effect) = self.effect(rule, &consents, &after) else {
                     continue;

@@ -41,7 +41,7 @@ impl DeletedRows {
         let deleted = deleted_keys(later, missing);
         let row = |image: &PackedRow| (target.table.oid, target.key_text(image));
         for write in writes.iter_mut() {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             let key = match write.operation {
                 Operation::Insert => row(&write.wanted),
                 _ => row(&write.expected),

@@ -238,7 +238,7 @@ fn propagate_loss(plan: &UndoPlan, deleted: &mut [DeletedRow]) -> Vec<Option<Sta
 
     // Each round finds the children of the rows that the previous round found to be lost.
     while !lost.is_empty() {
-        pgrx::check_for_interrupts!();
+        pgrx::check_for_interrupts();
         let level = std::mem::take(&mut lost);
         let lost_of = |table: Oid, columns: &[String]| -> HashMap<PackedRow, StayReason> {
             let own = level.iter().filter(|(other, ..)| *other == table);

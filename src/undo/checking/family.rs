@@ -49,7 +49,7 @@ impl InsertedRows {
                 .collect();
 
             for write in own.iter().filter(|one| one.operation == Operation::Delete) {
-                pgrx::check_for_interrupts!();
+                pgrx::check_for_interrupts();
                 let row = &write.expected;
                 for key in &outgoing {
                     if let Some(values) = parent_of(key, |name| row.get(name)) {
@@ -77,7 +77,7 @@ impl InsertedRows {
             .filter(|index| Some(self.rows[*index].0.table) == target)
             .collect();
         while let Some(index) = pending.pop() {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             let (row, keys) = &mut self.rows[index];
             family.rows.insert(row.clone());
             for key in keys.drain(..) {

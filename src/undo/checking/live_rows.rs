@@ -129,7 +129,7 @@ fn find_changed_columns(target: &UndoTarget, writes: &mut [UndoWrite]) {
         for index in changed {
             writes[index].changed.push(name.clone());
         }
-        pgrx::check_for_interrupts!();
+        pgrx::check_for_interrupts();
     }
 }
 
@@ -183,7 +183,7 @@ pub fn only_touches_missing_row(target: &UndoTarget, write: &UndoWrite) -> bool 
 pub fn find_changes(target: &UndoTarget, writes: &mut [UndoWrite], conflicts: &mut Conflicts) {
     let mut stamps = BookkeepingValues::default();
     for write in writes.iter_mut() {
-        pgrx::check_for_interrupts!();
+        pgrx::check_for_interrupts();
         if write.is_missing() {
             add_missing_row(target, write, conflicts);
         } else if write.operation != Operation::Insert {

@@ -68,7 +68,7 @@ impl StayingRows {
 
     pub fn add(&mut self, rows: impl IntoIterator<Item = (UndoRowId, Stay)>) {
         for (row, mut stay) in rows {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             if self.rows.contains_key(&row) {
                 continue;
             }
@@ -156,7 +156,7 @@ impl StayingRows {
             return taken;
         }
         loop {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             let stays: Vec<_> = plan
                 .writes
                 .iter()

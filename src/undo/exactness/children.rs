@@ -93,7 +93,7 @@ impl ChildSearch<'_> {
         .concat();
         let mut next = 0;
         while let Some(&parent) = parents.get(next) {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             next += 1;
             let keys = self.catalog.keys.iter().map(|key| &key.constraint);
             let mut children: Vec<_> = keys

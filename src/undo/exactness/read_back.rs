@@ -136,7 +136,7 @@ fn read_back(
     let mut changed = BTreeMap::<&str, Vec<&UndoWrite>>::new();
     let mut doubts = BTreeMap::<&str, Vec<&UndoWrite>>::new();
     for (write, differences) in writes.iter().zip(rows) {
-        pgrx::check_for_interrupts!();
+        pgrx::check_for_interrupts();
         let row = match (write.operation, differences) {
             (Operation::Delete, Some(key)) if !taken.contains(&key) => {
                 blame_row_security(write, true);

@@ -368,7 +368,7 @@ fn surviving<T>(
 ) -> Vec<T> {
     let mut states = vec![first];
     for (state, is_undo) in later {
-        pgrx::check_for_interrupts!();
+        pgrx::check_for_interrupts();
         let earliest = if is_undo { 0 } else { states.len() - 1 };
         match states[earliest..]
             .iter()

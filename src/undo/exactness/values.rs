@@ -139,7 +139,7 @@ fn find_changed_secret(
         .iter()
         .filter(|one| one.operation == Operation::Update)
     {
-        pgrx::check_for_interrupts!();
+        pgrx::check_for_interrupts();
         let tells = |name: &&String| {
             let value = write.wanted.get(name).unwrap_or_default().trim_matches('"');
             related.contains(name)

@@ -92,7 +92,7 @@ impl Findings {
 
         let mut is_absent = HashMap::new();
         for row in rows {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             let id = (row.table_id, &row.key);
             match (row.operation, row.is_written) {
                 (Operation::Insert, true) => is_absent.insert(id, false),

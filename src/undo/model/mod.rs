@@ -32,9 +32,9 @@ pub mod unique_index;
 pub mod write;
 
 /// Lets a cancellation or a timeout end the call. Code that unit tests run outside a server uses
-/// this instead of pgrx's macro, which reads a variable of the server.
+/// this instead of pgrx's function, which reads a variable of the server.
 #[inline]
 pub fn check_for_interrupts() {
     #[cfg(not(test))]
-    pgrx::check_for_interrupts!();
+    pgrx::check_for_interrupts();
 }

@@ -223,7 +223,7 @@ pub fn with_missing_values(
 /// Returns a random JSON string within the length limit of a type modifier, as of `varchar(20)`.
 fn random_text(modifier: i32) -> String {
     let mut text = hex::encode(random::bytes());
-    if let Ok(length) = usize::try_from(modifier - pg_sys::VARHDRSZ as i32) {
+    if let Ok(length) = usize::try_from(modifier - pg_sys::VARHDRSZ) {
         text.truncate(length);
     }
     format!("\"{text}\"")

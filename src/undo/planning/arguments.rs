@@ -167,7 +167,7 @@ impl LogTableNames {
     /// Resolves `table.column`. Both names can contain dots, so each dot is tried as the separator.
     fn column(&self, item: &str) -> Option<(Table, String)> {
         for (dot, _) in item.match_indices('.') {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             let column = item[dot + 1..].to_owned();
             if let Some(table) = self.find(&item[..dot]).as_ref().and_then(Table::named)
                 && table.column(&column).is_some()

@@ -328,7 +328,7 @@ fn remove_skipped(
     let mut removed_tables = HashMap::new();
     let mut unaudited = Vec::new();
     entries.retain(|entry| {
-        pgrx::check_for_interrupts!();
+        pgrx::check_for_interrupts();
         let known = removed_tables.entry(entry.origin.clone());
         let Some(table) = known.or_insert_with(|| find_removed_table(&entry.origin)) else {
             return true;
@@ -345,7 +345,7 @@ fn remove_skipped(
 fn table_indexes(tables: &[Rc<ListedTable>], entries: &[UndoEntry]) -> Vec<usize> {
     let mut known = HashMap::new();
     let table_indexes = entries.iter().map(|UndoEntry { origin, .. }| {
-        pgrx::check_for_interrupts!();
+        pgrx::check_for_interrupts();
         *known.entry(origin).or_insert_with(|| {
             table_index_of_entry(tables, origin).unwrap_or_else(|| {
                 let name = origin.table.as_deref().unwrap_or("without a name");

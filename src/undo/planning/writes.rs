@@ -130,7 +130,7 @@ pub fn writes(
     });
     let mut lists = HashSet::new();
     let plan = |mut change: NetChange| {
-        pgrx::check_for_interrupts!();
+        pgrx::check_for_interrupts();
         match (&mut change.before, &mut change.after) {
             (Some(row), None) => {
                 *row = write::with_missing_values(target, std::mem::take(row), &fills)

@@ -359,7 +359,7 @@ pub fn record_ids(table: Oid, keys: &HashSet<String>) -> HashMap<String, String>
         let reader = KeyReader::of(&catalog::open(table));
         let mut ids = HashMap::new();
         for key in keys {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             ids.extend(reader.read(key).ids.into_iter().map(|id| (id, key.clone())));
         }
         ids

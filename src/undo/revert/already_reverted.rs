@@ -76,7 +76,7 @@ impl RevertedRows {
         let mut states = Vec::new();
         let mut to_look_up = Vec::new();
         for (index, write) in writes.iter().enumerate() {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             let number = overview.row_number(position, target, write);
             let mut is_reverted = number.is_some_and(|number| self.0.contains(&number));
             match overview.original(position, target, write) {

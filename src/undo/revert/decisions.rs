@@ -259,7 +259,7 @@ impl<'a> Decisions<'a> {
     /// unique values, and blocks the deletion of its parent.
     fn keep_conflicting_rows(&mut self, plan: &mut UndoPlan) {
         loop {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             let conflicts = find_conflicts(plan);
             let mut has_omitted = false;
             if conflicts.is_empty() {

@@ -128,7 +128,7 @@ impl LaterValues {
             .collect();
 
         for write in updates.iter_mut().filter(|write| !write.changed.is_empty()) {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             let Some(original) = overview.original(position, target, write) else {
                 continue;
             };
@@ -145,7 +145,7 @@ impl LaterValues {
 
         for name in target.columns.keys().filter(|name| target.may_keep(name)) {
             for write in self.changed_in(target, name, &mut updates) {
-                pgrx::check_for_interrupts!();
+                pgrx::check_for_interrupts();
                 if write.has_erased_value(name) {
                     let stay = Stay::new(StayReason::Erased).of_columns(vec![name.clone()]);
                     self.keep(target, write, &stay);

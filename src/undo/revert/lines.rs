@@ -50,7 +50,7 @@ pub fn of(result: &UndoResult) -> Vec<RevertLine> {
     let mut staying = Vec::new();
     let mut already_reverted = Vec::new();
     for row in &result.rows {
-        pgrx::check_for_interrupts!();
+        pgrx::check_for_interrupts();
         let mut by_reason = BTreeMap::<StayReason, Vec<&Stay>>::new();
         for stay in &row.stays {
             by_reason.entry(stay.reason).or_default().push(stay);
@@ -111,7 +111,7 @@ fn written_lines(result: &UndoResult) -> Vec<RevertLine> {
 
         let mut first = None;
         for (index, row) in rows.iter().enumerate().filter(|(_, row)| is_concerned(row)) {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             first.get_or_insert(index);
             let line = &mut lines[index];
             if *line.confirm_with.get_or_insert_with(|| item.clone()) == item

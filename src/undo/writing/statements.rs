@@ -48,7 +48,7 @@ pub fn apply(
     for step in schedule::steps(&groups, edges, |position| {
         !parking_values(position).is_empty()
     }) {
-        pgrx::check_for_interrupts!();
+        pgrx::check_for_interrupts();
         // Returns the row's primary key at this step. A parent's ON UPDATE CASCADE, or a temporary
         // value for a swap, may already have changed it.
         let key = |position: usize| {
@@ -198,7 +198,7 @@ pub fn run(commands: &[UndoCommand]) {
             for (position, command) in (0_i32..).zip(commands) {
                 let target = command.target;
                 for batch in command.rows.chunks(100) {
-                    pgrx::check_for_interrupts!();
+                    pgrx::check_for_interrupts();
                     // Open an SPI connection for each batch of rows, because closing it frees the
                     // `text` values that were allocated for them.
                     query::connect(|_| {

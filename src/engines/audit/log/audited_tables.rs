@@ -14,8 +14,11 @@ use pgrx::pg_sys::Oid;
 /// Looks up the recording's log by its stored name, without checking that the table found is still
 /// an audit log.
 pub fn log_of(table: &PgRelation, recording: &Recording) -> Option<Oid> {
-    let schema = recording.schema.as_deref().unwrap_or(table.namespace());
-    catalog::find(schema, &recording.log)
+    let schema = recording
+        .schema
+        .clone()
+        .unwrap_or_else(|| table.namespace());
+    catalog::find(&schema, &recording.log)
 }
 
 /// Returns the log that a table's triggers write to, or `None` if it is unaudited or the log was

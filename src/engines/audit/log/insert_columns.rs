@@ -107,7 +107,7 @@ pub fn fields_of(log: Oid, times: &[String]) -> Vec<InsertColumn> {
             is_nullable: !column.refuses_null(),
             has_default: column.fills_itself(),
             is_indexed: indexed.contains(&column.number),
-            length: is_limited.then_some(column.type_mod - pg_sys::VARHDRSZ as i32),
+            length: is_limited.then_some(column.type_mod - pg_sys::VARHDRSZ),
             may_be_set: has_trigger || times.contains(&column.name),
             name: column.name,
         }

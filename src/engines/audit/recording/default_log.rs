@@ -22,7 +22,7 @@ pub const DEFAULT_LOG: &str = "audit_log";
 /// log is new.
 pub fn find_or_create(table: &PgRelation) -> (Oid, bool) {
     let is_wanted = |log: &Oid| settings::side_schema().is_none() || Log::look_up(*log).is_ok();
-    if let Some(log) = catalog::find(table.namespace(), DEFAULT_LOG).filter(is_wanted) {
+    if let Some(log) = catalog::find(&table.namespace(), DEFAULT_LOG).filter(is_wanted) {
         return (log, false);
     }
     let schema =

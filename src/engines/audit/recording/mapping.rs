@@ -64,7 +64,7 @@ pub fn check(table: &PgRelation, log: &Log, recording: &Recording) {
                     check_constant(log, field, operation.name());
                 }
             }
-            Source::Table => check_constant(log, field, table.name()),
+            Source::Table => check_constant(log, field, &table.name()),
             _ => (),
         }
     }
@@ -252,7 +252,7 @@ fn length(table: Oid, column: &str) -> Option<usize> {
     }
     usize::try_from(type_mod)
         .ok()?
-        .checked_sub(pg_sys::VARHDRSZ)
+        .checked_sub(pg_sys::VARHDRSZ as usize)
 }
 
 /// Rejects the mapping if a single-column CHECK on `field` refuses a constant that the triggers

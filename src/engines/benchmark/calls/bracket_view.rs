@@ -64,7 +64,7 @@ impl BracketView {
         check::refuse_citus(&[request.target]);
         let table = Table::existing(request.target);
         let Some(value) = find_column(&relation, request.value) else {
-            error::raise(errors::value_is_no_column(request.value, relation.name()));
+            error::raise(errors::value_is_no_column(request.value, &relation.name()));
         };
         let grouping = request.grouping;
         grouping.check(&[&value.name, "contributors", "average", "median"]);

@@ -80,7 +80,7 @@ impl<'a> Effects<'a> {
         }
 
         while std::mem::take(&mut effects.has_changed) {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             for (id, relation) in ties.query.relations.iter().enumerate() {
                 effects.pass_on(id, relation);
             }

@@ -64,7 +64,7 @@ impl<'a> Ties<'a> {
 
         ties.add(ViewQuery::ROOT, subject, TiedValue::PersonId);
         while std::mem::take(&mut ties.has_changed) {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             for (id, relation) in query.relations.iter().enumerate() {
                 ties.spread(id, relation);
             }

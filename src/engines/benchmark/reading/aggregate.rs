@@ -170,7 +170,7 @@ fn k_anonymous_percentile_result(people: Internal) -> Option<AnyNumeric> {
     let people: &AggregateState = state(&people)?;
     let mut values = values(people)?;
     values.sort_unstable_by(|a, b| {
-        pgrx::check_for_interrupts!();
+        pgrx::check_for_interrupts();
         a.cmp(b)
     });
 

@@ -109,7 +109,7 @@ pub fn by_group(
     labels.sort_by_key(|(_, sum)| sum.total.is_none());
     let mut groups: BTreeMap<LabelTexts, Sum> = BTreeMap::new();
     for (label, sum) in labels {
-        pgrx::check_for_interrupts!();
+        pgrx::check_for_interrupts();
         for group in groups_of(&label) {
             if sum.total.is_some() {
                 groups.entry(group).or_default().add(&sum);

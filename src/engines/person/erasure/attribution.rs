@@ -219,7 +219,7 @@ impl<'a> Attribution<'a> {
             if owner == RowOwner::Person {
                 break;
             }
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
 
             let link = &self.discovery.links[link_index];
             let state = match self.is_found(link_index, &value) {

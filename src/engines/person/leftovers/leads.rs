@@ -496,7 +496,7 @@ impl DeletedParents<'_> {
         let mut seen = FxHashSet::default();
 
         while let Some(reference) = worklist.pop() {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             if !seen.contains(&reference) {
                 lead = lead.max(self.follow_one(&reference, entry_time, version, &mut worklist));
                 seen.insert(reference);

@@ -210,7 +210,7 @@ impl Ascent {
 
         let mut seen = HashSet::new();
         while let Some((rows, mut keys)) = open.pop() {
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             keys.retain(|key| seen.insert((rows.table.oid, key.clone())));
             for (link_index, link) in discovery.links.iter().enumerate() {
                 if keys.is_empty() || link.table.name != rows.table.name || link.ended.is_some() {

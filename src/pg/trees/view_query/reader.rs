@@ -9,10 +9,10 @@ use super::{
     WHOLE_ROW,
 };
 use crate::pg::catalog::lookup;
-use crate::pg::trees::nodes::{cast, items, nth, pointers, with_query};
+use crate::pg::trees::nodes::{cast, is_a, items, nth, pointers, with_query};
 use crate::pg::trees::view_inputs::copy_of_query;
+use pgrx::pg_guard;
 use pgrx::pg_sys::{self, JoinType, List, Node, NodeTag, Oid, Query, RTEKind, RangeTblEntry};
-use pgrx::{is_a, pg_guard};
 use std::ffi::c_void;
 
 const ID_EQUALITIES: [u32; 11] = [
@@ -104,7 +104,7 @@ impl Reader {
         // SAFETY: see the top of the file.
         unsafe {
             pg_sys::check_stack_depth();
-            pgrx::check_for_interrupts!();
+            pgrx::check_for_interrupts();
             // The relation after the range table is for a set operation.
             let entries = items::<RangeTblEntry>((*query).rtable).len();
             let first_entry = self.reserve(entries + 1);

@@ -14,7 +14,7 @@ pub fn encode<T: Serialize>(batch: &[(TransactionId, Rc<T>)]) -> Vec<u8> {
         .iter()
         .map(|(by, item)| (by.into_inner(), &**item))
         .collect();
-    postcard::to_stdvec(&items).unwrap_or_else(|_| unreachable!("each list has a known length"))
+    postcard::to_vec(&items).unwrap_or_else(|_| unreachable!("each list has a known length"))
 }
 
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Vec<(TransactionId, Rc<T>)> {
