@@ -2,6 +2,7 @@
 //! the site does not matter. Whatever is malformed is named by file and line.
 
 use quick_xml::Reader;
+use quick_xml::escape::unescape;
 use quick_xml::events::{BytesStart, Event};
 use std::collections::HashMap;
 use std::fs::File;
@@ -118,7 +119,7 @@ pub fn rows(
         let line = reader.get_ref().line;
         let here = || format!("{name}, line {line}");
         match event.map_err(|error| format!("{}: {error}", here()))? {
-            Event::Empty(element) | Event::Start(element) if element.name().as_ref() == b"row" => {
+            Event::Empty(element) | Event::Start(element) if element.name().as_ref() == "row" => {
                 let read = reader.get_ref().bytes as f64 / size as f64;
                 each(row(&element, here())?, read)?;
             }
@@ -126,7 +127,7 @@ pub fn rows(
                 open += 1;
                 roots += 1;
             }
-            Event::End(element) if element.name().as_ref() != b"row" => open -= 1,
+            Event::End(element) if element.name().as_ref() != "row" => open -= 1,
             Event::Eof if open > 0 => return Err(format!("{}: the file ends too early", here())),
             Event::Eof if roots == 0 => return Err(format!("{}: there are no rows in it", here())),
             Event::Eof => return Ok(()),
@@ -139,10 +140,9 @@ fn row(element: &BytesStart, place: String) -> Result<Row, String> {
     let mut attributes = HashMap::new();
     for attribute in element.attributes() {
         let attribute = attribute.map_err(|error| format!("{place}: {error}"))?;
-        let name = String::from_utf8_lossy(attribute.key.as_ref()).into_owned();
-        let value = attribute
-            .unescape_value()
-            .map_err(|error| format!("{place}: {error}"))?;
+        let name = attribute.key.as_ref().to_owned();
+        // `normalized_value` would replace the literal tabs and line breaks of a post with spaces.
+        let value = unescape(&attribute.value).map_err(|error| format!("{place}: {error}"))?;
         attributes.insert(name, value.into_owned());
     }
     Ok(Row { attributes, place })
