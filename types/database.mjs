@@ -62,7 +62,7 @@ const guard = ({ column, maintained, nullable, default: generated, type }) => {
 
 const run = (schema, tables, columns) => {
   const options = [
-    "--dialect", "postgres", "--url", url, "--schema", schema, "--singular", "--print",
+    "--dialect", "postgres", "--url", url, "--default-schema", schema, "--singularize", "--print",
     "--log-level", "error", "--include-pattern", `${schema}.(${tables.join("|")})`,
     "--overrides", JSON.stringify({ columns }),
   ];

@@ -11,8 +11,8 @@ import pg from "pg";
 import postgres from "postgres";
 import { Sequelize } from "sequelize";
 import { DataSource } from "typeorm";
-import { pool } from "./clients.js";
-import { PrismaClient } from "./generated/client.js";
+import { pool } from "./clients.ts";
+import { PrismaClient } from "./generated/client.ts";
 
 const withDrizzle = drizzle({ client: pool });
 const withTypeorm = new DataSource({
@@ -21,7 +21,7 @@ const withTypeorm = new DataSource({
 await withTypeorm.initialize();
 const withKnex = knexWithActors(
   knex({ client: "pg", connection: process.env.APP_URL }));
-const withKnex2 = knexWithActors(knex2({ client: "pg", connection: process.env.APP_URL }));
+const withKnex2 = knexWithActors(knex2.knex({ client: "pg", connection: process.env.APP_URL }));
 const knexOnActorPool = knex({ client: "pg", connectionPool: pool });
 // postgres.js does not read the directory of a socket from a URL.
 const { host, port, user, password, database } = new pg.Client(process.env.APP_URL);
@@ -221,6 +221,11 @@ test("a connection whose actor cannot be set is closed, and runs no query", asyn
   await assert.rejects(actAs({ requestId: "\0" }, () => single.query(insert("failed"))), { code: "22021" });
   assert.equal(single.totalCount, 0);
   assert.deepEqual(await actorsOf("failed"), []);
+});
+
+test("driver offers no pool without an actor", () => {
+  assert.equal(driver.Pool, ActorPool);
+  assert.deepEqual(["default", "native"].filter((key) => key in driver), []);
 });
 
 test("import and require share one actor", async () => {

@@ -2,7 +2,7 @@
 import { PrismaPg } from "@prisma/adapter-pg";
 import { ActorPool, keepActors } from "community-core";
 import { type Generated, Kysely, PostgresDialect } from "kysely";
-import { PrismaClient } from "./generated/client.js";
+import { PrismaClient } from "./generated/client.ts";
 
 interface Tables {
   User: { id: Generated<number>; email: string };

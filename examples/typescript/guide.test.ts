@@ -4,8 +4,8 @@ import { randomUUID } from "node:crypto";
 import { after, test } from "node:test";
 import { type Change, actAs } from "community-core";
 import { sql } from "kysely";
-import { db, owner, pool, prisma } from "./clients.js";
-import type { Post, User } from "./generated/client.js";
+import { db, owner, pool, prisma } from "./clients.ts";
+import type { Post, User } from "./generated/client.ts";
 
 function historyOf(postId: number): Promise<Change[]> {
   return prisma.$queryRaw`SELECT *

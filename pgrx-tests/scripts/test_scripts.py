@@ -63,6 +63,18 @@ class Setup(MachineTest):
         ):
             self.assertIn(reason, self.shell(f"make all PG_CONFIG=$HOME/{argument}", fails=True))
 
+    def test_a_missing_or_old_node_is_refused_and_none_is_installed(self) -> None:
+        self.add_apt([15])
+        self.assertIn("Node.js 26 or newer is required, but PATH has none", self.shell("scripts/setup-node", fails=True))
+        self.program("bin/node", "echo v24.11.0")
+        self.assertIn("PATH has v24.11.0", self.shell("scripts/setup-node", fails=True))
+        self.assertEqual((self.home / "calls").read_text(), "")
+
+        self.program("bin/node", "echo v26.0.0")
+        self.assertIn("npm is missing", self.shell("scripts/setup-node", fails=True))
+        self.program("bin/npm", "")
+        self.assertEqual(self.calls_of("scripts/setup-node"), [])
+
 
 class Package(MachineTest):
     def test_the_tar_of_a_source_archive_has_its_date_the_notices_and_no_directory(self) -> None:

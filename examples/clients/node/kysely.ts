@@ -1,8 +1,8 @@
-// Plays the story with Kysely and the types of types/database.ts. Usage: npx tsx kysely.ts. The database is that of
+// Plays the story with Kysely and the types of types/database.ts. Usage: node kysely.ts. The database is that of
 // PGHOST, PGUSER, PGDATABASE, …
 import { Kysely, PostgresDialect, sql, type Transaction } from "kysely";
 import pg from "pg";
-import type { Database } from "../../../types/database.js";
+import type { Database } from "../../../types/database.ts";
 
 const ada = "00000000-0000-4000-8000-000000000001";
 const ben = "00000000-0000-4000-8000-000000000002";

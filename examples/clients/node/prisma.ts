@@ -1,7 +1,7 @@
-// Plays the story with Prisma. Usage: npx prisma generate && npx tsx prisma.ts. The database is that of PGHOST, PGUSER,
+// Plays the story with Prisma. Usage: npx prisma generate && node prisma.ts. The database is that of PGHOST, PGUSER,
 // PGDATABASE, …
 import { PrismaPg } from "@prisma/adapter-pg";
-import { Prisma, PrismaClient } from "./generated/prisma/client.js";
+import { Prisma, PrismaClient } from "./generated/prisma/client.ts";
 
 const ada = "00000000-0000-4000-8000-000000000001";
 const ben = "00000000-0000-4000-8000-000000000002";

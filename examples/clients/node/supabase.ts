@@ -1,7 +1,7 @@
-// Plays the story with supabase-js. Usage: SUPABASE_URL=https://… SUPABASE_KEY=… ADA_TOKEN=… npx tsx supabase.ts
+// Plays the story with supabase-js. Usage: SUPABASE_URL=https://… SUPABASE_KEY=… ADA_TOKEN=… node supabase.ts
 // The key is the project's publishable (anon) key; the token is what signing in as Ada returned.
 import { createClient } from "@supabase/supabase-js";
-import type { Database } from "../../../types/supabase.js";
+import type { Database } from "../../../types/supabase.ts";
 
 const ben = "00000000-0000-4000-8000-000000000002";
 const { SUPABASE_URL = "", SUPABASE_KEY = "", ADA_TOKEN = "" } = process.env;
