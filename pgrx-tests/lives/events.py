@@ -1,7 +1,8 @@
 """The migrations, bulk loads and restores that a team meets in its first year."""
 import itertools
+from collections.abc import Callable
 from contextlib import suppress
-from typing import Any, Callable
+from typing import Any
 
 import psycopg2
 from application import Life

@@ -46,7 +46,7 @@ def scope_of(request: HttpRequest) -> Scope:
 
 def find_user_id(request: HttpRequest, kind: StatementKind) -> object:
     user: Any = getattr(request, "user", None)
-    if isinstance(user, SimpleLazyObject) and user._wrapped is empty:  # type: ignore[attr-defined]
+    if isinstance(user, SimpleLazyObject) and user._wrapped is empty:
         if hasattr(request, "_acached_user"):  # `await request.auser()` has a cache of its own.
             user = request._acached_user
         elif kind is StatementKind.SELECT or is_being_loaded(user):
@@ -54,7 +54,7 @@ def find_user_id(request: HttpRequest, kind: StatementKind) -> object:
     return getattr(user, "pk", None)
 
 
-def is_being_loaded(user: SimpleLazyObject) -> bool:
+def is_being_loaded(user: object) -> bool:
     """Checks whether loading the user has caused this write. Loading again would, for example, create the user twice."""
     loader = SimpleLazyObject._setup.__code__  # type: ignore[attr-defined]
     frames = (frame for frame, _line in traceback.walk_stack(None))

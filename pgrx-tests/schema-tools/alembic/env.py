@@ -1,6 +1,6 @@
 """Alembic's usual environment. Without include_schemas, autogenerate does not see the side schema."""
 
-import alembic.context as context
+from alembic import context
 from models import metadata
 from sqlalchemy import create_engine
 
