@@ -33,19 +33,19 @@ jobs:
     timeout-minutes: 90
     # scripts/setup installs Debian's packages, and Debian 12 carries PostgreSQL 15.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       # The tests kill servers, and an init process reaps their children.
       options: --init --shm-size=1g
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      # Debian 12 has Node.js 18, on which Prisma does not run.
-      - uses: actions/setup-node@v4
+      # scripts/setup-node requires a newer Node.js than Debian has.
+      - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
       # With micromamba, scripts/setup installs PostgreSQL 16 to 18 from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
@@ -54,7 +54,7 @@ jobs:
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
           rustup component add clippy rustfmt
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         with:
           path: |
             /usr/local/cargo/registry

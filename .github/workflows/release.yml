@@ -28,14 +28,14 @@ jobs:
       MAJOR: ${{ matrix.major }}
       ARCH: ${{ matrix.arch }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Compare the tag with the version
         if: github.ref_type == 'tag'
         run: grep -qxF "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
-      - uses: docker/setup-buildx-action@v3
-      - uses: actions/cache@v4
+      - uses: docker/setup-buildx-action@v4
+      - uses: actions/cache@v6
         with:
           path: ${{ runner.temp }}/layers
           key: layers-${{ matrix.major }}-${{ matrix.arch }}-${{ github.sha }}
@@ -66,7 +66,7 @@ jobs:
             build_image extension bookworm
             pgrx-tests/drivers/test-image "postgres:$MAJOR-bookworm" "$image"
           fi
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: files-${{ matrix.major }}-${{ matrix.arch }}
           path: ${{ runner.temp }}/files
@@ -76,12 +76,15 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
       - name: Build the wheel for Django and the tarball for Node.js
         run: scripts/build-packages
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: files-clients
           path: target/packages
@@ -93,7 +96,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           merge-multiple: true
       - name: Attach the files and their sums

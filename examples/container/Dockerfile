@@ -15,8 +15,8 @@ ARG DEBIAN_RELEASE=bookworm
 # A library that is built with the older glibc runs on both releases.
 FROM postgres:${PG_MAJOR}-bookworm AS build
 ARG PG_MAJOR
-COPY --from=rust:1.95-bookworm /usr/local/cargo /usr/local/cargo
-COPY --from=rust:1.95-bookworm /usr/local/rustup /usr/local/rustup
+COPY --from=rust:1.100-bookworm /usr/local/cargo /usr/local/cargo
+COPY --from=rust:1.100-bookworm /usr/local/rustup /usr/local/rustup
 ENV CARGO_HOME=/usr/local/cargo RUSTUP_HOME=/usr/local/rustup PATH=/usr/local/cargo/bin:$PATH
 RUN apt-get update && apt-get install -y --no-install-recommends \
     build-essential ca-certificates clang libclang-dev pkg-config postgresql-server-dev-${PG_MAJOR} python3

@@ -7,7 +7,7 @@ jobs:
     env:
       DATABASE_URL: postgresql://app_owner:development@127.0.0.1/app
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           submodules: true
       - run: docker compose -f development.yaml up --build --wait
