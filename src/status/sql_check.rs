@@ -27,10 +27,14 @@ pub fn once(query: &'static str) -> Vec<Finding> {
 pub fn findings(query: impl Query, arguments: &[DatumWithOid]) -> Vec<Finding> {
     query::rows(query, arguments, |row| {
         let names: Vec<String> = row.named("triggers").unwrap_or_default();
-        let triggers = names.chunks_exact(3).map(|name| TriggerName {
-            table: RelationName::new(&name[0], &name[1]),
-            name: name[2].clone(),
-        });
+        let triggers = names
+            .as_chunks()
+            .0
+            .iter()
+            .map(|[schema, table, name]| TriggerName {
+                table: RelationName::new(schema, table),
+                name: name.clone(),
+            });
         Finding {
             object: row.required(1),
             level: Severity::parse(row.get::<String>(2).as_deref()),
@@ -53,8 +57,8 @@ fn fixes(row: &Record) -> Vec<Fix> {
     }
     fixes.extend(text("advice").map(Fix::Advice));
     let choices: Vec<String> = row.named("choices").unwrap_or_default();
-    for choice in choices.chunks_exact(2) {
-        fixes.push(Fix::choice(&choice[0], &choice[1]));
+    for [condition, sql] in choices.as_chunks().0 {
+        fixes.push(Fix::choice(condition, sql));
     }
     fixes
 }

@@ -139,7 +139,7 @@ impl<'a> ParentSearch<'a> {
         let keys: HashSet<_> = self.holders.keys().cloned().collect();
         let mut given = HashSet::new();
         self.each_change(
-            Some(&keys).filter(|_| !self.primary_key.is_empty()),
+            (!self.primary_key.is_empty()).then_some(&keys),
             &mut |entry, source| {
                 if source == ChangeSource::Other {
                     let [_, new] = self.values_of(&entry);
