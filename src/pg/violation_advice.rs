@@ -13,6 +13,9 @@ use pgrx::{pg_guard, pg_sys};
 use std::ffi::{c_char, c_int, c_void};
 
 unsafe extern "C-unwind" {
+    /// Bypasses the wrapper in `unwinding`, which is for caught errors and can raise another one.
+    #[cfg_attr(not(target_os = "macos"), link_name = "__real_CopyErrorData")]
+    fn CopyErrorData() -> *mut pg_sys::ErrorData;
     fn geterrcode() -> c_int;
     fn errhint(format: *const c_char, ...) -> c_int;
 }
@@ -52,13 +55,14 @@ unsafe extern "C-unwind" fn add_advice(hint: *mut c_void) {
     ];
     // SAFETY: errfinish and GetErrorContextStack run callbacks with an entry on the error stack,
     // which these functions require. CopyErrorData must not run in ErrorContext, and `with_advice`
-    // runs in a transaction. errhint copies the hint, which is NUL-terminated.
+    // runs in a transaction. errhint copies the hint, which is NUL-terminated. An ERROR may jump
+    // over this frame, which owns nothing.
     unsafe {
         if !violations.contains(&geterrcode()) {
             return;
         }
         let memory = pg_sys::MemoryContextSwitchTo(pg_sys::CurTransactionContext);
-        let error = pg_sys::CopyErrorData();
+        let error = CopyErrorData();
         pg_sys::MemoryContextSwitchTo(memory);
 
         if (*error).hint.is_null() {

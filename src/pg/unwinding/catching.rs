@@ -1,5 +1,5 @@
 //! Keeps a lack of memory from restarting the server while pgrx catches or raises an ERROR, and
-//! passes each caught ERROR to [`row_detail`].
+//! removes from each caught ERROR its position and a row that [`row_detail`] hides.
 //!
 //! To catch an ERROR, pgrx creates a memory context and copies the error into it. If either step
 //! fails, pgrx catches that ERROR in the same way, until PostgreSQL's error stack overflows, which
@@ -27,6 +27,9 @@ unsafe extern "C-unwind" {
     fn __real_errstart(level: c_int, domain: *const c_char) -> bool;
     fn __real_errfinish(file: *const c_char, line: c_int, function: *const c_char);
     fn geterrcode() -> c_int;
+    fn errposition(position: c_int) -> c_int;
+    fn internalerrposition(position: c_int) -> c_int;
+    fn internalerrquery(query: *const c_char) -> c_int;
 }
 
 backend_state! {
@@ -50,8 +53,8 @@ fn fatal_on_error<T>(allocate: impl FnOnce() -> T) -> T {
     }
 }
 
-/// This also wraps the contexts that this crate creates. They begin with a few kilobytes, and
-/// without those no ERROR could be caught either.
+/// This also applies to the contexts that this crate creates. Each begins with a few kilobytes, so
+/// a session that fails here has hardly enough memory left to catch an ERROR.
 #[unsafe(export_name = "__wrap_AllocSetContextCreateInternal")]
 unsafe extern "C-unwind" fn create_context(
     parent: MemoryContext,
@@ -77,6 +80,12 @@ unsafe extern "C-unwind" fn copy_error_data() -> *mut ErrorData {
         if IS_RAISING.take() && geterrcode() == ERRCODE_OUT_OF_MEMORY as c_int {
             allocator::end_session();
         }
+
+        // A position refers to SQL that a feature has put together, such as a query around a user's
+        // filter. The client would apply it to its own statement, and point at the wrong word.
+        errposition(0);
+        internalerrposition(0);
+        internalerrquery(ptr::null());
 
         let error = fatal_on_error(|| __real_CopyErrorData());
         row_detail::replace_if_private(&mut *error);
