@@ -8,6 +8,18 @@ mod operations;
 mod security;
 mod support;
 
+pgrx::extension_sql_file!(
+    "support/prepare_test_build.sql",
+    name = "prepare",
+    bootstrap
+);
+
+#[test]
+fn a_test_build_begins_with_the_statements_of_a_release() {
+    let release = include_str!("../sql/extension/prepare.sql");
+    assert!(include_str!("support/prepare_test_build.sql").starts_with(release));
+}
+
 #[pgrx::pg_schema]
 mod tests {
     use pgrx::prelude::*;

@@ -53,6 +53,11 @@ pub fn build_command(program: impl AsRef<std::ffi::OsStr>) -> Command {
             command.env_remove(&name);
         }
     }
+    // `scripts/test` runs the tests with another `PGRX_HOME` than it builds them with.
+    match option_env!("PGRX_HOME") {
+        Some(home) => command.env("PGRX_HOME", home),
+        None => command.env_remove("PGRX_HOME"),
+    };
     command.current_dir(env!("CHECKOUT"));
     command
 }

@@ -15,7 +15,9 @@ fn main() -> Result<(), Box<dyn Error + Send + Sync>> {
     let control = ControlFile::from_path_with_cargo_version(control, env!("CARGO_PKG_VERSION"))?;
     let entities = decode_entities(&section)?.into_iter();
     let entities = entities.chain([SqlGraphEntity::ExtensionRoot(control)]);
-    let script = PgrxSql::build(entities, env!("CARGO_PKG_NAME").to_owned(), false)?;
+    let mut script = PgrxSql::build(entities, env!("CARGO_PKG_NAME").to_owned(), false)?;
+    // As in `cargo pgrx install --test`. pgrx's test harness creates the schema `tests` itself.
+    script.shared_test_schema = cfg!(feature = "pg_test");
     script.write(&mut std::io::stdout())?;
     Ok(())
 }

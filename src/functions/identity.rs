@@ -7,6 +7,8 @@ use pgrx::prelude::*;
 use pgrx::{JsonB, Uuid};
 use serde_json::Value;
 
+// A test build begins with `pgrx-tests/support/prepare_test_build.sql` instead.
+#[cfg(not(any(test, feature = "pg_test")))]
 extension_sql_file!(
     "../../sql/extension/prepare.sql",
     name = "prepare",

@@ -32,7 +32,8 @@ SELECT statement, test.outcome(statement, spare, format('dbname=%s user=%s host=
 FROM unnest(ARRAY['DELETE FROM pages WHERE id = 1 RETURNING id',
                   $$SELECT count(*) FROM community_core.export_audit('public_audit.audit_log')$$,
                   'INSERT INTO visits VALUES (2) RETURNING page_id']) AS statement,
-     generate_series(1000, 22000, test.short_or_long(3000, 500)) AS spare;
+     -- A step is smaller than the 2 MB of the message, so that one cap leaves Rust too little to copy it.
+     generate_series(1000, 22000, test.short_or_long(1500, 500)) AS spare;
 
 -- PostgreSQL says "Cannot allocate memory" if it fails to map a segment of shared memory.
 SELECT test.holds(outcome ~ '^OK|out of memory|Cannot allocate memory|ERROR: +refused', outcome) FROM outcomes;
