@@ -20,6 +20,10 @@ const WITHOUT_DEFAULTS_OF_0_14_0: &str = "
     DROP TRIGGER community_core_options ON founders.irs_by_group;
     DROP TRIGGER community_core_options ON founders.irs_by_group_benchmark;";
 
+/// Since 0.14.0, `stored.sql` grants every routine to this role, which a fresh installation does not.
+const WITHOUT_OWN_GRANT: &str =
+    "REVOKE EXECUTE ON ALL ROUTINES IN SCHEMA community_core FROM pg_monitor";
+
 const MIGRATE: &str = "SELECT error FROM community_core.migrate_modules() WHERE error IS NOT NULL";
 
 /// The customers of `imported.sql`, whose `last_purchase_date` differs from a recount.
@@ -94,6 +98,10 @@ fn assert_opens_whole(version: &str, database: &Database, upgrade: &str) {
         .lt([Some(0), Some(14)])
     {
         additions += WITHOUT_DEFAULTS_OF_0_14_0;
+    } else {
+        let is_kept = "SELECT has_function_privilege('pg_monitor', 'community_core.account_deleted(uuid)', 'EXECUTE')::text";
+        assert_eq!(texts(&mut client, is_kept), ["true"]);
+        run(&mut client, WITHOUT_OWN_GRANT);
     }
     if version == "0.2.0" {
         additions += WITHOUT_DEFAULTS;
