@@ -19,7 +19,7 @@ COPY --from=rust:1.100-bookworm /usr/local/cargo /usr/local/cargo
 COPY --from=rust:1.100-bookworm /usr/local/rustup /usr/local/rustup
 ENV CARGO_HOME=/usr/local/cargo RUSTUP_HOME=/usr/local/rustup PATH=/usr/local/cargo/bin:$PATH
 RUN apt-get update && apt-get install -y --no-install-recommends \
-    build-essential ca-certificates clang libclang-dev pkg-config postgresql-server-dev-${PG_MAJOR} python3
+    build-essential ca-certificates clang libclang-dev libicu-dev pkg-config postgresql-server-dev-${PG_MAJOR} python3
 COPY . /community_core
 WORKDIR /community_core
 RUN PG_CONFIG=/usr/lib/postgresql/${PG_MAJOR}/bin/pg_config scripts/setup ${PG_MAJOR} --build
