@@ -53,6 +53,7 @@ pub extern "C-unwind" fn _PG_init() {
     pg::unwinding::prepare();
     pg::transaction::abort_reserve::register();
     settings::register();
+    engines::register_rollup_test();
     engines::input::quota_settings::register();
     engines::register_gap_finder();
     settings::warn_of_misspelled();

@@ -88,7 +88,7 @@ def answer_doctor() -> None:
 
 def main(variant: str) -> None:
     report = Report()
-    sql("SELECT community_core.audit_tables()")
+    sql("SELECT community_core.audit_tables(skip => '{django_session}')")
     sql("SELECT community_core.declare_people('auth_user')")
     sql("SELECT community_core.set_option('auth_user', 'is_actor', 'on')")
     lines = str(sql("SELECT hint FROM community_core.status() WHERE check_name = 'personal_data'")).count(", NULL, ")

@@ -9,15 +9,15 @@ and columns whose names suggest a secret are excluded. Write all names as Postgr
 
 Unless you list them in `tables`, the call skips internal tables and the tables of extensions, modules, migration tools
 and other owners. It also skips partitions, inheritance children, unlogged tables, tables without a primary key, and tables
-that appear to store secrets. The last applies if the primary key's name suggests a secret, or if the table's name ends in
-session, token, credential, authenticator or confirmation, or a plural of these. If you list a table without a primary
+that appear to store secrets. The last applies if the primary key's name suggests a secret, or if the table is named like
+one of sessions, tokens, verifications, password resets or OAuth grants, or like a cache. If you list a table without a primary
 key, its entries are not erasable, so it must not have rows of declared people. A table that Citus manages is skipped even if you list it. A listed
 table that appears to store secrets is audited too, but a secret primary key must be in the log's option `accepted`.
 
 Repeat the call after each migration. It audits new tables, and excludes new rollups and secrets. A table that is already
 audited keeps its log and all other settings, including any columns that you included with `audit_changes`. If nothing has
 changed, the call blocks no writes and logs nothing. After a call without `tables`, `status()` warns about the schema's new
-tables, and tables without a primary key, until you audit or skip them.
+tables, tables without a primary key, and tables that appear to store secrets, until you audit or skip them.
 
 Exclusions are remembered when auditing stops and restarts. A new table inherits the exclusions of an audited table that
 had the same name, or whose columns all exist in the new table. Excluding a column does not remove it from existing entries,

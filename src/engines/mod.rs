@@ -64,6 +64,13 @@ pub fn register_gap_finder() {
     });
 }
 
+/// Tells the search for secrets which columns are rollups.
+pub fn register_rollup_test() {
+    crate::attachment::secrets::ROLLUP_TEST.get_or_init(|| {
+        |table, column| leaks::rollup_test(&[rollup::spec::Rollups::engine()])(table, column)
+    });
+}
+
 /// Lists the features on the current user's tables, each with its problems.
 pub fn list_attachments() -> Vec<ListedAttachment> {
     person::map::with_shared_links(|| listing::all(&all()))

@@ -142,6 +142,9 @@ errors! {
     large_image(most: u32) ERRCODE_PROGRAM_LIMIT_EXCEEDED,
         "the recorded values of a row exceed the {most} bytes that an entry can hold",
         "Call community_core.audit_changes with its largest columns and all those already excluded in exclude.";
+    long_value(table: &str, column: &str, most: usize) ERRCODE_PROGRAM_LIMIT_EXCEEDED,
+        "the text of a new value in column \"{column}\" of {table} would exceed the {most} bytes that the audit log accepts",
+        "Store a smaller value. A number such as 1e100000 counts with all of its digits.";
     altered_side_table(table: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot write to table {table}: {reason}",
         "Undo the change of this table, which the extension maintains.";
@@ -220,6 +223,9 @@ errors! {
     bypassed_policy(table: &str, log: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "row-level security limits the current role on {table}, but audit log {log} would show it the entries of all rows",
         "ALTER TABLE {log} ENABLE ROW LEVEL SECURITY /* Then add a policy for this role. If it may read all entries, list it in the log's option accepted instead. */";
+    bypassed_forced_policy(table: &str, log: &str, acceptance: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
+        "row-level security limits the current role on {table}, but audit log {log} would show its owner the entries of all rows",
+        "ALTER TABLE {log} ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY /* Then add a policy for this role. If it may read all entries, run this instead: {acceptance}; */";
     unreadable_table(table: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "permission denied for table {table}",
         "Run the call as a role with SELECT on {table}.";

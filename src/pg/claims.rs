@@ -1,6 +1,7 @@
 //! Reads the setting `request.jwt.claims`, which PostgREST and Supabase fill. A malformed claim
 //! makes the request anonymous, and never selects another person. Only the audit triggers refuse it.
 
+use crate::text::words::USER_CLAIMS;
 use pgrx::{Uuid, pg_sys};
 use serde_json::{Map, Value};
 use std::cell::RefCell;
@@ -8,11 +9,6 @@ use std::ffi::CStr;
 
 /// Longer claims count as malformed. Parsed, they would take many times their size.
 const MOST_BYTES: usize = 1024 * 1024;
-
-/// The keys, in lower case and without underscores, that applications write in place of `sub`.
-const USER_KEYS: [&str; 8] = [
-    "actor", "actorid", "id", "sub", "subject", "uid", "user", "userid",
-];
 
 /// Returns the id of the signed-in user: the claim `sub`, if it is a uuid.
 pub fn user() -> Option<Uuid> {
@@ -50,7 +46,7 @@ pub fn are_malformed() -> bool {
         return true;
     };
 
-    let is_user_key = |key: &String| USER_KEYS.contains(&&*key.replace('_', "").to_lowercase());
+    let is_user_key = |key: &String| USER_CLAIMS.contains(&&*key.replace('_', "").to_lowercase());
     match claims.get("sub") {
         Some(Value::String(_) | Value::Number(_) | Value::Null) => false,
         Some(Value::Bool(_) | Value::Array(_) | Value::Object(_)) => true,

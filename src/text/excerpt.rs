@@ -4,7 +4,7 @@
 
 use super::query::{self, Stemmer};
 use super::terms::{first_characters, readings};
-use super::words::{is_unspaced, words};
+use super::word_boundaries::{is_unspaced, words};
 use std::collections::{HashMap, HashSet};
 use std::ops::Range;
 

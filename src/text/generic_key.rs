@@ -5,23 +5,23 @@
 //! names the model.
 
 use super::secret::words;
+use super::words::{GENERIC_KEY_WORDS, ID_ENDINGS, TABLE_SELECTORS};
 
 pub const CONTENT_TYPES: &str = "django_content_type";
 
 /// Returns the words before `id`, `uuid` or `pk`, if the column's name has such an ending.
 pub fn stem(column: &str) -> Option<Vec<String>> {
     let mut stem = words(column);
-    stem.pop_if(|last| ["id", "uuid", "pk"].contains(&last.as_str()))?;
+    stem.pop_if(|last| ID_ENDINGS.contains(&last.as_str()))?;
     (!stem.is_empty()).then_some(stem)
 }
 
 /// Returns the words of a [`stem`] that both columns of a generic key share: `target` for
 /// `target_object_id` and `target_content_type_id`, and none for `object_id` and `content_type_id`.
 fn role(stem: &[String]) -> &[String] {
-    let generic = ["object", "obj", "content", "type", "ct"];
     let last = stem
         .iter()
-        .rposition(|word| !generic.contains(&word.as_str()));
+        .rposition(|word| !GENERIC_KEY_WORDS.contains(&word.as_str()));
     &stem[..last.map_or(0, |index| index + 1)]
 }
 
@@ -59,9 +59,8 @@ pub fn is_type_of(other: &str, column: &str) -> bool {
 /// Checks whether `other` is named like any column that says which table the id `column` refers to.
 /// For `target_id`, these include `target_type`, `target_kind` and `target_ct_id`.
 pub fn selects_table_of(other: &str, column: &str) -> bool {
-    let endings = ["type", "ct", "kind", "model", "class", "table"];
     let mut other = stem(other).unwrap_or_else(|| words(other));
-    let ending = other.pop_if(|last| endings.contains(&last.as_str()));
+    let ending = other.pop_if(|last| TABLE_SELECTORS.contains(&last.as_str()));
     // A column that is only called `type` or `kind` describes its own row.
     ending.is_some_and(|ending| ending == "ct" || !other.is_empty())
         && stem(column).is_some_and(|own| role(&own) == role(&other))

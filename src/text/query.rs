@@ -1,7 +1,7 @@
 //! Converts the input of a search box, such as `cat "red wine" -dog or bird`, to a `tsquery`.
 
 use super::terms::{first_characters, readings};
-use super::words::{is_unspaced, is_word_character};
+use super::word_boundaries::{is_unspaced, is_word_character};
 
 pub const QUERY_CHARACTERS: usize = 500;
 const QUOTES: [char; 4] = ['"', '“', '”', '„'];

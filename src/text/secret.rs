@@ -1,56 +1,11 @@
-//! Recognizes the names of columns that usually store a secret: a password, a token or a key.
-//!
-//! The word lists decide which columns audit logs and personal data exports exclude, so they must
-//! not change between releases. A new heuristic may only warn the table's owner.
+//! Recognizes the names of columns and tables that usually store a secret: a password, a token or a
+//! key. Audit logs and personal data exports omit them.
 
-const SECRETS: [&str; 16] = [
-    "password",
-    "passwd",
-    "passphrase",
-    "passcode",
-    "pwd",
-    "secret",
-    "secrets",
-    "token",
-    "otp",
-    "totp",
-    "salt",
-    "credential",
-    "credentials",
-    "apikey",
-    "jwt",
-    "cvv",
-];
-
-/// Words that indicate a secret when `key` or `keys` follows, as in `api_key`.
-const WORDS_BEFORE_KEY: [&str; 10] = [
-    "api",
-    "hashed",
-    "private",
-    "access",
-    "signing",
-    "encryption",
-    "session",
-    "auth",
-    "stream",
-    "license",
-];
-
-/// Words that indicate a secret when `code` or `codes` follows, as in `recovery_codes`.
-const WORDS_BEFORE_CODE: [&str; 6] = [
-    "recovery",
-    "backup",
-    "reset",
-    "verification",
-    "confirmation",
-    "auth",
-];
-
-/// A name that ends with one of these words, such as `password_changed_at`, is not a secret.
-const METADATA_WORDS: [&str; 14] = [
-    "at", "on", "date", "time", "expires", "expiry", "count", "limit", "length", "type", "id",
-    "enabled", "required", "used",
-];
+use super::words::{
+    AMBIGUOUS_SECRETS, COPY_WORDS, HASHED_SECRETS, METADATA_WORDS, OAUTH_COLUMNS,
+    OAUTH_TABLE_ENDINGS, SECRET_ENDINGS, SECRET_TABLE_ENDINGS, SECRET_TABLE_PARTS, SECRETS,
+    WORDS_BEFORE_CODE, WORDS_BEFORE_KEY,
+};
 
 /// Checks whether a column's name suggests a secret, in snake case or in camel case.
 pub fn looks_secret(column: &str) -> bool {
@@ -72,17 +27,14 @@ fn is_metadata(words: &[&str]) -> bool {
             .is_some_and(|last| METADATA_WORDS.contains(last))
 }
 
-/// Word endings that indicate a secret in a text column. PostgreSQL folds an unquoted `resetToken`
-/// to `resettoken`, which can no longer be split into words.
-const ENDINGS: [&str; 5] = ["token", "tokenhash", "secret", "secretkey", "privatekey"];
-
 /// Recognizes secrets that [`looks_secret`] misses, for text and bytea columns: joined words such
 /// as `resettoken`, and `pin_hash` if `others`, the table's column names, include `pin_salt`.
 pub fn looks_like_secret_text(column: &str, others: &[&str]) -> bool {
     let own = words(column);
     let own: Vec<_> = own.iter().map(String::as_str).collect();
-    let is_secret =
-        |word: &&str| word.contains("password") || ENDINGS.iter().any(|end| word.ends_with(end));
+    let is_secret = |word: &&str| {
+        word.contains("password") || SECRET_ENDINGS.iter().any(|end| word.ends_with(end))
+    };
     match &own[..] {
         [stem @ .., "hash"]
             if others
@@ -91,7 +43,7 @@ pub fn looks_like_secret_text(column: &str, others: &[&str]) -> bool {
         {
             true
         }
-        _ if ["passhash", "passcrypt", "rememberdigest"].contains(&own.concat().as_str()) => true,
+        _ if HASHED_SECRETS.contains(&own.concat().as_str()) => true,
         _ => !is_metadata(&own) && own.iter().any(is_secret),
     }
 }
@@ -100,32 +52,31 @@ pub fn looks_like_secret_text(column: &str, others: &[&str]) -> bool {
 /// column, but it is not excluded: `mailbox_pass` is a secret, and `boarding_pass` is not.
 pub fn is_ambiguous_name(column: &str) -> bool {
     let last = words(column).pop();
-    matches!(last.as_deref(), Some("pass" | "pw" | "nonce"))
+    last.is_some_and(|last| AMBIGUOUS_SECRETS.contains(&last.as_str()))
 }
 
-/// Returns true for table names such as `verifications` or `django_cache`. These tables often store
-/// valid tokens in a column with a harmless name, such as `value`.
-pub fn may_hold_tokens(table: &str) -> bool {
-    let words = words(table);
-    let mut nouns = words.iter().map(|word| word.trim_end_matches('s'));
-    nouns.any(|noun| noun.contains("verification") || noun.ends_with("cache"))
-}
-
-/// A table whose name ends with one of these words, such as `user_sessions`, is assumed to store
-/// secrets that sign a user in. By default, `audit_tables` skips the whole table, and personal data
-/// exports omit its rows.
-const SECRET_TABLES: &str = "session token credential authenticator confirmation";
-
-/// Returns true for table names such as `sessions` or `AccessToken`. It tests the end of the last
-/// word, because Django joins the words of a model's name, as in `account_emailconfirmation`.
+/// Returns true for table names such as `sessions`, `AccessToken` or `password_resets`. Such a table
+/// may store valid tokens in a column with a harmless name, such as `value`, and so may a cache.
 pub fn is_name_of_secret_table(table: &str) -> bool {
-    let last = words(table).pop().unwrap_or_default();
-    let noun = last.strip_suffix('s').unwrap_or(&last);
-    !noun.ends_with("possession") && SECRET_TABLES.split(' ').any(|end| noun.ends_with(end))
+    let words = words(table);
+    let joined = words.concat();
+    let name = joined.strip_suffix('s').unwrap_or(&joined);
+    let has_ending = |ending| name.ends_with(ending);
+
+    SECRET_TABLE_ENDINGS.split(' ').any(has_ending) && !has_ending("possession")
+        || SECRET_TABLE_PARTS.iter().any(|part| name.contains(part))
+        || name.contains("oauth") && OAUTH_TABLE_ENDINGS.into_iter().any(has_ending)
+        || words
+            .iter()
+            .any(|word| word.trim_end_matches('s').ends_with("cache"))
 }
 
-/// Words that a migration adds to the name of a copied column, as in `pin_backup` or `old_pin`.
-const COPY_WORDS: &str = "copy new old backup bak tmp temp v previous prev former orig original legacy plain raw normalized lower";
+/// Returns true for the columns of a table of OAuth authorization codes, which may have a name as
+/// harmless as `grants`.
+pub fn are_columns_of_oauth_codes(columns: &[&str]) -> bool {
+    let has = |name| columns.iter().any(|column| words(column).concat() == name);
+    has("code") && OAUTH_COLUMNS.into_iter().any(has)
+}
 
 /// Returns true if `column` is named like a copy of `source`, as `pin_backup` and `pin2` are of
 /// `pin`.

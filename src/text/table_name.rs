@@ -1,38 +1,8 @@
 //! Recognizes a table in the way that applications write its name: as a model in the type column of
 //! a polymorphic association, such as `BlogPost`, or in the singular, as in `blog_post_id`.
 
+use super::words::{IRREGULAR_PLURALS, PLURAL_ENDINGS};
 use std::collections::BTreeSet;
-
-/// English nouns whose plural no ending explains, as (singular, plural).
-const IRREGULAR: [(&str, &str); 13] = [
-    ("person", "people"),
-    ("child", "children"),
-    ("man", "men"),
-    ("medium", "media"),
-    ("datum", "data"),
-    ("quiz", "quizzes"),
-    ("index", "indices"),
-    ("vertex", "vertices"),
-    ("matrix", "matrices"),
-    ("criterion", "criteria"),
-    ("curriculum", "curricula"),
-    ("alumnus", "alumni"),
-    ("knife", "knives"),
-];
-
-/// The endings of regular English nouns, as (singular, plural).
-const ENDINGS: [(&str, &str); 10] = [
-    ("", "s"),
-    ("y", "ies"),
-    ("s", "ses"),
-    ("x", "xes"),
-    ("z", "zes"),
-    ("o", "oes"),
-    ("ch", "ches"),
-    ("sh", "shes"),
-    ("sis", "ses"),
-    ("f", "ves"),
-];
 
 /// Checks whether `value` is the name of `table` in any case, in the singular or the plural, and
 /// with any separators. `ShopOrder`, `SHOP_ORDER` and `Shop::Order` all spell `shop_orders`.
@@ -51,7 +21,7 @@ pub fn spellings(table: &str) -> BTreeSet<String> {
     let is_plural = name.ends_with('s') && !name.ends_with("ss") && !name.ends_with("us");
 
     let mut spellings = BTreeSet::from([name.clone()]);
-    for (one, many) in IRREGULAR.iter().chain(&ENDINGS) {
+    for (one, many) in IRREGULAR_PLURALS.iter().chain(&PLURAL_ENDINGS) {
         spellings.extend(name.strip_suffix(many).map(|stem| format!("{stem}{one}")));
         if !is_plural {
             spellings.extend(name.strip_suffix(one).map(|stem| format!("{stem}{many}")));
@@ -66,10 +36,13 @@ fn letters_of(name: &str) -> String {
 }
 
 fn is_plural_of(plural: &str, singular: &str) -> bool {
-    IRREGULAR.iter().chain(&ENDINGS).any(|(one, many)| {
-        let stem = singular.strip_suffix(one);
-        stem.is_some() && stem == plural.strip_suffix(many)
-    })
+    IRREGULAR_PLURALS
+        .iter()
+        .chain(&PLURAL_ENDINGS)
+        .any(|(one, many)| {
+            let stem = singular.strip_suffix(one);
+            stem.is_some() && stem == plural.strip_suffix(many)
+        })
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@
 //! file path.
 
 use super::fold::{fold, is_invisible};
-use super::words::{is_unspaced, is_word_character};
+use super::word_boundaries::{is_unspaced, is_word_character};
 use std::collections::HashSet;
 use unicode_normalization::UnicodeNormalization;
 

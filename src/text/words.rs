@@ -1,43 +1,226 @@
-//! Finds the words of a text.
+//! The lists of words by which the extension guesses what a table, column or key contains, and
+//! those for English and Korean grammar.
+//!
+//! A guess may make a feature omit something, hold it back, or ask the owner. It must never export,
+//! erase or exempt anything. A new word for secret columns makes `status()` report the databases
+//! that already log such a column.
 
-use super::fold::is_invisible;
-use std::ops::Range;
-use unicode_normalization::char::is_combining_mark;
-use unicode_segmentation::UnicodeSegmentation;
+// Columns that store secrets, for `secret.rs`.
 
-/// Returns true for a letter, a digit or a combining mark, such as an accent.
-pub fn is_word_character(character: char) -> bool {
-    character.is_alphanumeric() || (!character.is_ascii() && is_combining_mark(character))
-}
+/// Words that indicate a secret anywhere in the name of a column.
+pub const SECRETS: [&str; 16] = [
+    "password",
+    "passwd",
+    "passphrase",
+    "passcode",
+    "pwd",
+    "secret",
+    "secrets",
+    "token",
+    "otp",
+    "totp",
+    "salt",
+    "credential",
+    "credentials",
+    "apikey",
+    "jwt",
+    "cvv",
+];
 
-/// Returns true for a letter of a script without spaces between words: Chinese, Japanese, Thai,
-/// Lao, Burmese and Khmer. Korean counts too, because it joins particles to their words.
-pub fn is_unspaced(character: char) -> bool {
-    matches!(
-        character,
-        '\u{E00}'..='\u{EFF}' | '\u{1000}'..='\u{109F}' | '\u{1100}'..='\u{11FF}' | '\u{1780}'..='\u{17FF}'
-            | '\u{3005}'..='\u{3007}' | '\u{3040}'..='\u{31FF}' | '\u{3400}'..='\u{9FFF}' | '\u{AC00}'..='\u{D7FF}'
-            | '\u{F900}'..='\u{FAFF}' | '\u{FF66}'..='\u{FFDC}' | '\u{20000}'..='\u{3FFFF}'
-    ) && is_word_character(character)
-}
+/// Words that indicate a secret when `key` or `keys` follows, as in `api_key`.
+pub const WORDS_BEFORE_KEY: [&str; 10] = [
+    "api",
+    "hashed",
+    "private",
+    "access",
+    "signing",
+    "encryption",
+    "session",
+    "auth",
+    "stream",
+    "license",
+];
 
-/// Returns the byte ranges of the words: runs of letters and digits, including combining marks and
-/// inner invisible characters. In a script without spaces, such as Chinese, each character is a
-/// word.
-pub fn words(text: &str) -> Vec<Range<usize>> {
-    let mut words: Vec<Range<usize>> = Vec::new();
-    let mut is_open = false;
-    for (start, grapheme) in text.grapheme_indices(true) {
-        let Some(first) = grapheme.chars().find(|c| !is_invisible(*c)) else {
-            continue;
-        };
-        let continues = is_word_character(first) && !is_unspaced(first);
-        match words.last_mut() {
-            Some(word) if is_open && continues => word.end = start + grapheme.len(),
-            _ if is_word_character(first) => words.push(start..start + grapheme.len()),
-            _ => {}
-        }
-        is_open = continues;
-    }
-    words
-}
+/// Words that indicate a secret when `code` or `codes` follows, as in `recovery_codes`.
+pub const WORDS_BEFORE_CODE: [&str; 6] = [
+    "recovery",
+    "backup",
+    "reset",
+    "verification",
+    "confirmation",
+    "auth",
+];
+
+/// A name that ends with one of these words, such as `password_changed_at`, is not a secret.
+pub const METADATA_WORDS: [&str; 14] = [
+    "at", "on", "date", "time", "expires", "expiry", "count", "limit", "length", "type", "id",
+    "enabled", "required", "used",
+];
+
+/// Word endings that indicate a secret in a text column. PostgreSQL folds an unquoted `resetToken`
+/// to `resettoken`, which can no longer be split into words.
+pub const SECRET_ENDINGS: [&str; 5] = ["token", "tokenhash", "secret", "secretkey", "privatekey"];
+
+/// Names of text columns that store a hashed secret, without their underscores.
+pub const HASHED_SECRETS: [&str; 3] = ["passhash", "passcrypt", "rememberdigest"];
+
+/// Last words that may indicate a secret: `mailbox_pass` is one, and `boarding_pass` is not.
+pub const AMBIGUOUS_SECRETS: [&str; 3] = ["pass", "pw", "nonce"];
+
+/// Words that a migration adds to the name of a copied column, as in `pin_backup` or `old_pin`.
+pub const COPY_WORDS: &str = "copy new old backup bak tmp temp v previous prev former orig original legacy plain raw normalized lower";
+
+// Tables that `audit_tables` omits. The first three lists are compared with a name without its
+// separators and plural ending, because Django joins words, as in `account_emailconfirmation`.
+
+/// The endings of tables with secrets that sign a user in, such as `user_sessions`.
+pub const SECRET_TABLE_ENDINGS: &str = "session token credential authenticator confirmation otp \
+    magiclink loginlink signinlink onetimepassword passcode logincode signincode onetimecode otpcode \
+    authcode authorizationcode devicecode recoverycode backupcode resetcode confirmationcode";
+
+/// Parts that indicate such a table anywhere in its name, as in `password_reset_requests`.
+pub const SECRET_TABLE_PARTS: [&str; 4] = [
+    "verification",
+    "passwordreset",
+    "resetpassword",
+    "passwordrecover",
+];
+
+/// Endings that indicate such a table only after `oauth`, as in `oauth2_provider_grant`.
+pub const OAUTH_TABLE_ENDINGS: [&str; 3] = ["grant", "code", "authorization"];
+
+/// Columns, without their separators, that show a column `code` to be an OAuth authorization code.
+pub const OAUTH_COLUMNS: [&str; 2] = ["redirecturi", "codechallenge"];
+
+/// The tables in which migration tools list the migrations that have run.
+pub const MIGRATION_TABLES: [&str; 26] = [
+    "__diesel_schema_migrations",
+    "__drizzle_migrations",
+    "__EFMigrationsHistory",
+    "_prisma_migrations",
+    "_sqlx_migrations",
+    "alembic_version",
+    "ar_internal_metadata",
+    "atlas_schema_revisions",
+    "databasechangelog",
+    "databasechangeloglock",
+    "django_migrations",
+    "doctrine_migration_versions",
+    "flyway_schema_history",
+    "goose_db_version",
+    "gorp_migrations",
+    "knex_migrations",
+    "knex_migrations_lock",
+    "kysely_migration",
+    "kysely_migration_lock",
+    "migrations",
+    "mikro_orm_migrations",
+    "pgmigrations",
+    "schema_migrations",
+    "seaql_migrations",
+    "SequelizeMeta",
+    "typeorm_metadata",
+];
+
+// Personal data that an audit log could not erase.
+
+/// The last words of columns that identify a person outside the database.
+pub const CONTACT_COLUMNS: [&str; 7] =
+    ["email", "mail", "phone", "mobile", "ip", "iban", "username"];
+
+/// Words that may follow one of [`CONTACT_COLUMNS`], as in `phone_number`.
+pub const CONTACT_SUFFIXES: [&str; 2] = ["address", "number"];
+
+/// The last words of primary keys that are a person's name.
+pub const NAME_KEY_COLUMNS: [&str; 5] = ["name", "nickname", "nick", "login", "handle"];
+
+// Polymorphic keys, for `generic_key.rs`.
+
+/// The last words of columns with a row's id.
+pub const ID_ENDINGS: [&str; 3] = ["id", "uuid", "pk"];
+
+/// The words in the columns of Django's generic foreign key that do not describe its role.
+pub const GENERIC_KEY_WORDS: [&str; 5] = ["object", "obj", "content", "type", "ct"];
+
+/// The last words of columns that say which table an id refers to.
+pub const TABLE_SELECTORS: [&str; 6] = ["type", "ct", "kind", "model", "class", "table"];
+
+// Keys of JSON documents.
+
+/// The keys, in lower case and without underscores, that applications write in place of `sub`.
+pub const USER_CLAIMS: [&str; 8] = [
+    "actor", "actorid", "id", "sub", "subject", "uid", "user", "userid",
+];
+
+/// The keys under which sign-in providers store a user's name, the preferred one first.
+pub const SIGNUP_NAME_KEYS: [&str; 5] = [
+    "full_name",
+    "name",
+    "display_name",
+    "user_name",
+    "preferred_username",
+];
+
+/// The same for the link to a user's picture.
+pub const SIGNUP_PICTURE_KEYS: [&str; 2] = ["avatar_url", "picture"];
+
+// Grammar and spelling, for `table_name.rs` and `redact/`.
+
+/// English nouns whose plural no ending explains, as (singular, plural).
+pub const IRREGULAR_PLURALS: [(&str, &str); 13] = [
+    ("person", "people"),
+    ("child", "children"),
+    ("man", "men"),
+    ("medium", "media"),
+    ("datum", "data"),
+    ("quiz", "quizzes"),
+    ("index", "indices"),
+    ("vertex", "vertices"),
+    ("matrix", "matrices"),
+    ("criterion", "criteria"),
+    ("curriculum", "curricula"),
+    ("alumnus", "alumni"),
+    ("knife", "knives"),
+];
+
+/// The endings of regular English nouns, as (singular, plural).
+pub const PLURAL_ENDINGS: [(&str, &str); 10] = [
+    ("", "s"),
+    ("y", "ies"),
+    ("s", "ses"),
+    ("x", "xes"),
+    ("z", "zes"),
+    ("o", "oes"),
+    ("ch", "ches"),
+    ("sh", "shes"),
+    ("sis", "ses"),
+    ("f", "ves"),
+];
+
+/// Particles, titles and forms of the copula that Korean appends to a name without a space. A name
+/// still matches before one of them, as `민수` does in `민수는`.
+pub const KOREAN_ENDINGS: &[&str] = &[
+    "은", "는", "이", "가", "을", "를", "의", "에", "와", "과", "도", "만", "랑", "님", "씨", "입",
+    "예", "야", "아", "라", "한테", "께", "로", "으로", "였",
+];
+
+/// Suffixes of files, systemd units and local hosts. None is a public top-level domain, so a text
+/// such as `logo@2x.png` is not an address.
+pub const NO_DOMAINS: &[&str] = &[
+    "avif",
+    "css",
+    "gif",
+    "jpeg",
+    "jpg",
+    "js",
+    "json",
+    "local",
+    "localdomain",
+    "png",
+    "service",
+    "socket",
+    "svg",
+    "timer",
+    "ts",
+    "webp",
+];

@@ -63,6 +63,10 @@ pub struct Recording {
     /// look secret, and a release before 0.14.0 began to log them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub accepted: Vec<String>,
+    /// The table looks like one of sessions or tokens, and the owner has named it in a call, so
+    /// `status()` does not report it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub may_log_tokens: bool,
     /// The columns by which the table has been recognized as a table of settings.
     #[serde(default, skip_serializing_if = "SettingColumns::is_empty")]
     pub settings: SettingColumns,
@@ -116,6 +120,12 @@ pub struct Privacy {
     /// log.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub limited: Vec<(String, String)>,
+    /// That row-level security was forced, and so limited the owner too.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub forced: bool,
+    /// See [`Recording::may_log_tokens`]. It is not saved, because a restart names the table again.
+    #[serde(skip)]
+    pub may_log_tokens: bool,
 }
 
 impl Privacy {
@@ -140,7 +150,7 @@ pub struct SettingColumns {
     /// The text columns of the primary and unique keys, which name a setting.
     pub names: Vec<String>,
     /// The audited columns whose names end in `value`, and those that are generated from them,
-    /// without those that the log accepts.
+    /// without numbers, booleans, times, key columns and those that the log accepts.
     pub values: Vec<String>,
 }
 
@@ -173,7 +183,8 @@ impl Recording {
             settings: self.settings.clone(),
             leaked: self.leaked.clone(),
             covers_schema: self.covers_schema,
-            limited: Vec::new(),
+            may_log_tokens: self.may_log_tokens,
+            ..Privacy::default()
         }
     }
 

@@ -5,27 +5,21 @@ use super::rule::ValueRule;
 use crate::pg::limited::KB;
 use crate::pg::rows::jsonb_argument::JsonbArgument;
 use crate::pg::utf8::{self, Utf8};
+use crate::text::words::{SIGNUP_NAME_KEYS, SIGNUP_PICTURE_KEYS};
 use pgrx::prelude::*;
 
-const NAME_KEYS: [&str; 5] = [
-    "full_name",
-    "name",
-    "display_name",
-    "user_name",
-    "preferred_username",
-];
 const NAME_CHARACTERS: usize = 100;
 
 #[pg_extern(immutable, parallel_safe, strict)]
 fn signup_name(metadata: JsonbArgument) -> Option<Utf8> {
-    let name = fields(&metadata, &NAME_KEYS).find(|name| !has_address(name))?;
+    let name = fields(&metadata, &SIGNUP_NAME_KEYS).find(|name| !has_address(name))?;
     let name: String = name.chars().take(NAME_CHARACTERS).collect();
     ValueRule::parse("name").clean(&name).ok().map(Utf8)
 }
 
 #[pg_extern(immutable, parallel_safe, strict)]
 fn signup_picture(metadata: JsonbArgument) -> Option<Utf8> {
-    let link = fields(&metadata, &["avatar_url", "picture"]).next()?;
+    let link = fields(&metadata, &SIGNUP_PICTURE_KEYS).next()?;
     ValueRule::parse("link 2000").clean(&link).ok().map(Utf8)
 }
 

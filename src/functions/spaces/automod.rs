@@ -5,7 +5,7 @@
 //! has a higher role in the space than `member`.
 
 use crate::text::json::{checked, parse};
-use crate::text::{fold, link, words};
+use crate::text::{fold, link, word_boundaries};
 use percent_encoding::percent_decode_str;
 use serde::Deserialize;
 use serde_json::Value;
@@ -215,7 +215,7 @@ fn is_domain(name: &str) -> bool {
 }
 
 fn is_host_character(c: char) -> bool {
-    words::is_word_character(c) || matches!(c, '-' | '_' | '.')
+    word_boundaries::is_word_character(c) || matches!(c, '-' | '_' | '.')
 }
 
 /// Returns true if the text contains one of the domains or a subdomain of one. In a JSON object or
@@ -260,9 +260,9 @@ fn text_mentions_domain(text: &str, domains: &[Domain]) -> bool {
 /// Returns the possible host names in a run of letters and dots, including the run itself. Chinese
 /// or Japanese text touches a host without spaces, so `请看spam.example吧` also gives `spam.example`.
 fn hosts(run: &str) -> impl Iterator<Item = &str> {
-    let parts = run.contains(words::is_unspaced).then(|| {
-        let start = run.trim_end_matches(|c| c == '.' || words::is_unspaced(c));
-        run.split(words::is_unspaced).chain([start])
+    let parts = run.contains(word_boundaries::is_unspaced).then(|| {
+        let start = run.trim_end_matches(|c| c == '.' || word_boundaries::is_unspaced(c));
+        run.split(word_boundaries::is_unspaced).chain([start])
     });
     parts.into_iter().flatten().chain([run])
 }

@@ -9,7 +9,7 @@ use super::last_indexes::LastIndexes;
 use super::lock_budget::LockBudget;
 use super::locks::{Locks, blocks_requests};
 use super::old_sessions;
-use crate::attachment::{lost_rules, secrets};
+use crate::attachment::lost_rules;
 use crate::installer::adoption::adopt::AdoptionState;
 use crate::installer::apply::change::{Goal, ModuleChange};
 use crate::installer::apply::install::{expected_definition, prepare};
@@ -167,7 +167,7 @@ fn engine_locks(is_before_0_5_0: bool) -> Vec<(Oid, LOCKMODE)> {
     let mut locks = later_trigger_locks(&engines::all());
     locks.extend(migration::locks_of_engines());
     if is_before_0_5_0 {
-        locks.extend(secrets::locks(&engines::all()));
+        locks.extend(v0_5_0::locks());
     }
     locks
 }

@@ -5,6 +5,7 @@
 //! when a table grows. The test is `a_kept_plan_suits_the_size_of_statement_and_table`.
 
 use crate::pg::context::with_settings;
+use crate::pg::unguarded;
 use crate::pg::unwinding::garbage::{self, Garbage};
 use pgrx::{PgList, pg_sys};
 use std::cell::Cell;
@@ -18,6 +19,8 @@ pub struct Plan {
     /// `CachedPlan.generation` of the last plan that [`Plan::make_under`] built. Another value
     /// means that PostgreSQL has replanned without our planner settings.
     generation: Cell<Option<i32>>,
+    /// Forced row-level security was suspended when the statement was last used.
+    ignores_forced_policies: Cell<bool>,
 }
 
 /// After a run that is faster than this, table sizes are not checked: it scanned no large table.
@@ -43,12 +46,14 @@ impl Plan {
             prepared,
             small_tables: Cell::new(None),
             generation: Cell::new(None),
+            ignores_forced_policies: Cell::new(ignores_forced_policies()),
         }
     }
 
     /// Passes the plan to `execute`. After a slow run, invalidates it if a small table has more
     /// than doubled.
     pub fn run<T>(&self, execute: impl FnOnce(pg_sys::SPIPlanPtr) -> T) -> T {
+        self.follow_forced_policies();
         let start = Instant::now();
         let result = execute(self.prepared);
         let has_grown = |(table, before): &(pg_sys::Oid, u32)| {
@@ -68,6 +73,7 @@ impl Plan {
     /// valid. The settings do not reach the triggers that the statement fires, and cost a run
     /// nothing. SPI must be connected.
     pub fn make_under(&self, settings: &[(&CStr, &str)]) {
+        self.follow_forced_policies();
         // SAFETY: the plan source holds its generic plan.
         let is_own = |plan: &*mut pg_sys::CachedPlan| unsafe {
             (**plan).is_valid && Some((**plan).generation) == self.generation.get()
@@ -84,6 +90,27 @@ impl Plan {
                 pg_sys::ReleaseCachedPlan(plan, pg_sys::CurrentResourceOwner);
             }
         });
+    }
+
+    /// Has the statement rewritten if a `RoleSwitch` has begun or ended since its last use.
+    /// PostgreSQL does that only if the role differs. An owner would otherwise reuse a plan without
+    /// the policies that are forced on it, and a feature a plan with them.
+    fn follow_forced_policies(&self) {
+        let now = ignores_forced_policies();
+        if self.ignores_forced_policies.replace(now) == now {
+            return;
+        }
+        // SAFETY: a prepared statement has a list of plan sources. RevalidateCachedQuery clears
+        // `is_valid` in the same way after a change of the role, and then drops the generic plan.
+        unsafe {
+            let sources = pg_sys::SPI_plan_get_plan_sources(self.prepared);
+            for source in PgList::<pg_sys::CachedPlanSource>::from_pg(sources).iter_ptr() {
+                if (*source).dependsOnRLS {
+                    (*source).is_valid = false;
+                    self.invalidate();
+                }
+            }
+        }
     }
 
     fn invalidate(&self) {
@@ -129,6 +156,11 @@ impl Drop for Plan {
         // SAFETY: the plan is this value's alone, and no longer runs.
         unsafe { garbage::free(Garbage::Plan(self.prepared)) };
     }
+}
+
+fn ignores_forced_policies() -> bool {
+    // SAFETY: only reads a variable of this backend.
+    unsafe { unguarded::InNoForceRLSOperation() }
 }
 
 /// Returns the size of an ordinary table, unless it was dropped.

@@ -17,6 +17,10 @@ impl StoredJsonb {
         self.0.len()
     }
 
+    pub fn bytes(&self) -> &[u8] {
+        &self.0
+    }
+
     pub fn has_members(&self) -> bool {
         jsonb_format::member_count(&self.0) > 0
     }

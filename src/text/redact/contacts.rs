@@ -2,28 +2,9 @@
 //! results are ranges of token indexes.
 
 use super::tokens::{Token, joined, joins_words, occurrences};
+use crate::text::words::NO_DOMAINS;
 use std::ops::Range;
 
-/// Suffixes of files, systemd units and local hosts. None is a public top-level domain, so a text
-/// such as `logo@2x.png` is not an address.
-const NO_DOMAINS: &[&str] = &[
-    "avif",
-    "css",
-    "gif",
-    "jpeg",
-    "jpg",
-    "js",
-    "json",
-    "local",
-    "localdomain",
-    "png",
-    "service",
-    "socket",
-    "svg",
-    "timer",
-    "ts",
-    "webp",
-];
 const SHORTEST_NUMBER: usize = 7;
 /// The most digits that an international phone number can have, according to E.164.
 const LONGEST_NUMBER: usize = 15;

@@ -3,16 +3,10 @@
 
 use super::tokens::{Token, joined, joins_words, span, tokens};
 use crate::text::fold::is_invisible;
+use crate::text::words::KOREAN_ENDINGS;
 use std::collections::BTreeSet;
 use std::ops::Range;
 use unicode_normalization::UnicodeNormalization;
-
-/// Particles, titles and forms of the copula that Korean appends to a name without a space. A name
-/// still matches before one of them, as `민수` does in `민수는`.
-const KOREAN_ENDINGS: &[&str] = &[
-    "은", "는", "이", "가", "을", "를", "의", "에", "와", "과", "도", "만", "랑", "님", "씨", "입",
-    "예", "야", "아", "라", "한테", "께", "로", "으로", "였",
-];
 
 pub struct PersonName {
     tokens: Vec<Token>,

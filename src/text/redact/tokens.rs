@@ -2,7 +2,7 @@
 //! ends inside a word. `jo@x.org` has five tokens. White space is not a token.
 
 use crate::text::fold::{ascii_digit, fold, is_invisible};
-use crate::text::words::{is_unspaced, words};
+use crate::text::word_boundaries::{is_unspaced, words};
 use std::ops::Range;
 
 pub struct Token {

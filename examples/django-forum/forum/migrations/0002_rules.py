@@ -7,7 +7,7 @@ SELECT community_core.create_rollup(
     'forum_topic', 'last_reply_at', 'max(created_at)', 'forum_reply');
 SELECT community_core.audit_tables(
     skip => '{forum_job, archive_revision, django_admin_log,
-              django_content_type, auth_permission}',
+              django_content_type, auth_permission, django_session}',
     exclude => '{auth_user.last_login}');
 SELECT community_core.declare_people('auth_user');
 SELECT community_core.set_option('auth_user', 'is_actor', 'on');
@@ -33,5 +33,6 @@ class Migration(migrations.Migration):
         ("archive", "0001_initial"),
         ("admin", "0003_logentry_add_action_flag_choices"),
         ("auth", "0012_alter_user_first_name_max_length"),
+        ("sessions", "0001_initial"),
     ]
     operations = [migrations.RunSQL(RULES, REVERSE)]

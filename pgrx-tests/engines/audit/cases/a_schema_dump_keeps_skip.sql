@@ -1,24 +1,24 @@
 -- modules: none
--- jobs is skipped at once, and mails later. Only a note lists caches as stopped, as after a skip in an earlier release.
+-- jobs is skipped at once, and mails later. Only a note lists drafts as stopped, as after a skip in an earlier release.
 SET search_path = public, community_core;
 CREATE VIEW test.locks AS SELECT string_agg(relation::regclass || ' ' || mode, ', ') FROM pg_locks
 WHERE pid = pg_backend_pid() AND locktype = 'relation' AND mode ~ '^(ShareRow|Access)Exclusive';
 CREATE TABLE notes (id int PRIMARY KEY);
 CREATE TABLE jobs (id int PRIMARY KEY);
 CREATE TABLE mails (id int PRIMARY KEY);
-CREATE TABLE caches (id int PRIMARY KEY, memo text);
-SELECT audit_tables(skip => '{jobs}', exclude => '{caches.memo}');
+CREATE TABLE drafts (id int PRIMARY KEY, memo text);
+SELECT audit_tables(skip => '{jobs}', exclude => '{drafts.memo}');
 SELECT audit_tables(skip => '{mails}');
-SELECT stop_audit_changes('caches');
-SELECT audit_tables(skip => '{jobs,mails,caches}') \; SELECT test.equal((TABLE test.locks), 'caches ShareRowExclusiveLock');
-SELECT audit_tables(skip => '{jobs,mails,caches}') \; SELECT test.equal((TABLE test.locks), NULL);
+SELECT stop_audit_changes('drafts');
+SELECT audit_tables(skip => '{jobs,mails,drafts}') \; SELECT test.equal((TABLE test.locks), 'drafts ShareRowExclusiveLock');
+SELECT audit_tables(skip => '{jobs,mails,drafts}') \; SELECT test.equal((TABLE test.locks), NULL);
 BEGIN;
-SELECT test.equal(excluded, '{memo}', 'the conversion keeps the exclusions') FROM audit_tables('{caches}');
+SELECT test.equal(excluded, '{memo}', 'the conversion keeps the exclusions') FROM audit_tables('{drafts}');
 SELECT test.holds((TABLE test.locks) !~ 'AccessExclusive', 'a restart blocks no reader');
 ROLLBACK;
 
 \set schema `pg_dump --schema-only -t 'public.*' -t 'public_audit.*' | grep -v '^\\'`
-DROP TABLE notes, jobs, mails, caches;
+DROP TABLE notes, jobs, mails, drafts;
 DROP TABLE public_audit.audit_log;
 :schema
 RESET ALL;

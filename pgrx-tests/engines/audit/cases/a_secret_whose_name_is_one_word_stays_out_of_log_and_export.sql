@@ -10,6 +10,7 @@ CREATE TABLE visits (SessionToken text PRIMARY KEY);
 SELECT test.equal(array_agg(CASE WHEN recorded THEN array_to_string(excluded, ' ') ELSE note END), ARRAY['',
     'passwordhash resettoken apitokenhash clientsecret secretkey sshprivatekey salt hash pass_hash passCrypt remember_digest', 'looks secret'])
 FROM audit_tables();
+SELECT audit_tables(skip => '{visits}');
 SELECT test.equal(test.warned(), NULL);
 
 BEGIN;

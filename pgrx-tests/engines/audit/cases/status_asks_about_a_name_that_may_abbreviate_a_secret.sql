@@ -17,10 +17,10 @@ SELECT test.equal(test.warned(), NULL);
 INSERT INTO inboxes VALUES (1, 'plum', 'pear');
 SELECT test.holds(bool_and(new_data::text !~ 'plum' AND new_data::text ~ 'pear')) FROM public_audit.audit_log;
 
--- A new column that another check reports gets no second question.
+-- A column that is reported as a secret gets no second question.
 RESET SESSION AUTHORIZATION;
 SET community_core.follow_ddl = off;
 ALTER TABLE inboxes ADD secret_pass text;
 RESET community_core.follow_ddl;
 SET SESSION AUTHORIZATION :"owner";
-SELECT test.equal(array_agg(check_name), '{attachment}') FROM test.warnings;
+SELECT test.equal(array_agg(check_name), '{audit_secret}') FROM test.warnings;

@@ -5,8 +5,6 @@ CREATE SCHEMA chosen CREATE TABLE one (id int PRIMARY KEY) CREATE TABLE other (i
 CREATE TABLE talks (id int PRIMARY KEY);
 CREATE TABLE jobs (id int PRIMARY KEY);
 SELECT audit_tables(skip => '{jobs}'), audit_tables('{one}', 'chosen');
-CREATE TABLE sessions (id int PRIMARY KEY);
-CREATE TABLE verification_tokens (identifier text);
 CREATE TABLE schema_migrations (version text);
 CREATE UNLOGGED TABLE scratch (id int PRIMARY KEY);
 ALTER TABLE jobs RENAME TO tasks;

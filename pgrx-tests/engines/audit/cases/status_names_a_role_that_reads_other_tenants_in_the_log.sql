@@ -10,6 +10,7 @@ SELECT audit_tables();
 GRANT SELECT ON public_audit.audit_log TO authenticated, :"backup";
 ALTER TABLE invoices ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
 CREATE POLICY own ON invoices USING (tenant = 1);
+SELECT set_option('public_audit.audit_log', 'accepted', :'owner');
 SELECT test.equal(test.warned(), NULL, 'no role may use the schema');
 GRANT USAGE ON SCHEMA public_audit TO PUBLIC;
 CREATE VIEW readers AS SELECT array_agg(split_part(object, ' ', 2) ORDER BY object) AS roles FROM test.warnings;

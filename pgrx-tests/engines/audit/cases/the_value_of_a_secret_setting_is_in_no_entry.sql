@@ -3,7 +3,6 @@
 \ir ../warnings.sql
 CREATE TABLE settings (name text PRIMARY KEY, value text, remark text);
 CREATE TABLE meta (id int PRIMARY KEY, user_id int, meta_key varchar(80), meta_value jsonb);
-CREATE TABLE tags (name text, value text, PRIMARY KEY (name, value));
 SELECT audit_tables(), set_option('settings', 'record', 'rows');
 CREATE UNIQUE INDEX ON meta (user_id, lower(meta_key));
 INSERT INTO settings VALUES ('api_token', 'hush1'), ('language', 'en');
@@ -22,8 +21,7 @@ DELETE FROM settings;
 SELECT test.equal(jsonb_agg(r - 'remark' ORDER BY r ->> 'name'), '[{"name": "api_token"}, {"name": "language", "value": "en"}]')
 FROM audit_table_at('settings', :'filled') r;
 
-INSERT INTO tags VALUES ('colour', 'red');
-CALL test.follow_hint($$INSERT INTO tags VALUES ('secret', 'hush6')$$, '22023');
 SELECT test.equal(count(*), 0, 'entries with a secret') FROM public_audit.audit_log l WHERE l::text ~ 'hush';
-INSERT INTO tags VALUES ('secret', 'accepted');
+SELECT set_option('public_audit.audit_log', 'accepted', 'public.settings.value');
+INSERT INTO settings VALUES ('secret', 'accepted');
 SELECT test.equal(count(*), 1, 'entries with an accepted value') FROM public_audit.audit_log WHERE new_data ->> 'value' = 'accepted';

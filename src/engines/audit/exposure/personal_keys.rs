@@ -12,9 +12,8 @@ use crate::engines::audit::tables;
 use crate::pg::catalog::quote_ident;
 use crate::pg::catalog::types::PgType;
 use crate::text::secret::words;
+use crate::text::words::NAME_KEY_COLUMNS;
 use pgrx::pg_sys::{self, Oid};
-
-const NAMES: [&str; 5] = ["name", "nickname", "nick", "login", "handle"];
 
 pub fn findings(recordings: &[OwnRecording], engines: &[&'static Engine]) -> Vec<Finding> {
     let mut findings = Vec::new();
@@ -35,7 +34,7 @@ pub fn findings(recordings: &[OwnRecording], engines: &[&'static Engine]) -> Vec
 fn personal_key(table: &Table) -> Option<String> {
     let [key] = <[String; 1]>::try_from(table.primary_key()).ok()?;
     let is_text = PgType::of(table.column(&key)?.base_type).category == pg_sys::TYPCATEGORY_STRING;
-    let is_name = NAMES.contains(&words(&key).pop()?.as_str());
+    let is_name = NAME_KEY_COLUMNS.contains(&words(&key).pop()?.as_str());
     (is_text && (is_name || tables::is_personal(&key))).then_some(key)
 }
 

@@ -1,5 +1,5 @@
 //! Reports roles that can bypass an audited table's row-level security by reading its audit log.
-//! Skips a log that has row-level security enabled, whatever its policies allow.
+//! Skips a role to which the log's own row-level security applies, whatever its policies allow.
 
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
@@ -20,19 +20,19 @@ pub fn findings(recordings: &[OwnRecording]) -> Vec<Finding> {
 fn of_log(log: Oid, recordings: &[OwnRecording]) -> Vec<Finding> {
     let recorded = recordings.iter().filter(|one| one.log == log);
     let tables: Vec<_> = recorded.map(|one| one.table.oid).collect();
-    let enable = format!("ALTER TABLE {} ENABLE ROW LEVEL SECURITY", table_name(log));
-    let finding = |UnlimitedReader {
-                       grantee,
-                       role,
-                       table_names,
-                       ..
-                   }| {
-        let object = format!("{} {grantee}", table_name(log));
-        let detail =
-            format!("role {role} reads all entries, but row security limits it on {table_names}");
-        Finding::warning(object, detail).with_fixes([
-            Fix::choice("to show only what the log's policies allow", &enable),
-            Fix::choice("if it may read all", accepted::call(log, &grantee)),
+    let finding = |reader: UnlimitedReader| {
+        let name = table_name(log);
+        let mut enable = format!("ALTER TABLE {name} ENABLE ROW LEVEL SECURITY");
+        if reader.is_owner {
+            enable += ", FORCE ROW LEVEL SECURITY";
+        }
+        let detail = format!(
+            "role {} reads all entries, but row security limits it on {}",
+            reader.role, reader.table_names
+        );
+        Finding::warning(format!("{name} {}", reader.grantee), detail).with_fixes([
+            Fix::choice("to show only what the log's policies allow", enable),
+            Fix::choice("if it may read all", accepted::call(log, &reader.grantee)),
         ])
     };
     readers::find(log, tables, None)

@@ -1,15 +1,20 @@
 //! Reports audited columns whose names or logged values look like secrets, such as passwords or
-//! tokens. A daily check samples the values and stores its result for `status()`.
+//! tokens, and audited tables that look secret as a whole. A daily check samples the values and
+//! stores its result for `status()`.
 
 use crate::attachment::daily::DailyCheck;
-use crate::attachment::finding::Finding;
-use crate::attachment::secrets::NameLists;
+use crate::attachment::finding::{Finding, Severity};
+use crate::attachment::fix::{Fix, select};
+use crate::attachment::secrets::table_looks_secret;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::column_name::ColumnName;
 use crate::engines::audit::log::{Log, find};
 use crate::engines::audit::recording::{OwnRecording, secrets};
+use crate::engines::audit::tables::new_tables;
 use crate::pg::catalog::{columns, quote_ident};
 use crate::pg::query;
+use crate::state::module_tables;
+use crate::text::secret::looks_secret;
 use pgrx::pg_sys::{JSONBOID, TEXTOID};
 use std::collections::BTreeMap;
 
@@ -69,6 +74,13 @@ pub fn findings(recordings: &[OwnRecording]) -> Vec<Finding> {
 
     let mut findings = Vec::new();
     for one @ OwnRecording { table, spec, .. } in recordings {
+        if !spec.may_log_tokens
+            && table_looks_secret(table)
+            && !module_tables::contains(&table.name)
+        {
+            findings.push(table_finding(one));
+        }
+
         for (name, kind) in &sightings {
             if name.find() == Some(table.oid)
                 && spec.records(&name.column)
@@ -79,12 +91,13 @@ pub fn findings(recordings: &[OwnRecording]) -> Vec<Finding> {
             }
         }
 
-        for column in secrets::unaccepted(table, spec, NameLists::All) {
-            // Skip the names that release 0.6.0 already treated as secrets (`NameLists::First`).
-            // The check of the table's audit triggers reports those, so they would appear twice.
-            if !secrets::unaccepted(table, spec, NameLists::First).contains(&column) {
-                findings.push(finding(one, &column, "looks like a secret"));
+        for column in secrets::unaccepted(table, spec) {
+            let mut finding = finding(one, &column, "looks like a secret");
+            // A whole word such as `password` is stronger evidence than `pagetoken`.
+            if looks_secret(&column) {
+                finding.level = Severity::Error;
             }
+            findings.push(finding);
         }
 
         for column in secrets::ambiguous(table, spec) {
@@ -92,6 +105,25 @@ pub fn findings(recordings: &[OwnRecording]) -> Vec<Finding> {
         }
     }
     findings
+}
+
+/// Reports a table such as `password_resets` that an earlier release has audited by default, or that
+/// got such a name later.
+fn table_finding(OwnRecording { table, log, .. }: &OwnRecording) -> Finding {
+    let detail = "looks like a table of sessions or tokens, and its rows reach the audit log";
+    let skip = new_tables::skip_statement(&[table], &table.name.schema, *log);
+    let keep = select(&format!("audit_changes({})", table.literal()));
+    Finding::warning(&table.name, detail)
+        .with_explanation(format!(
+            "{} {detail}. {}",
+            table.name,
+            secrets::RUNBOOK_ADVICE
+        ))
+        .with_fix(Fix::choice(
+            "if its rows can sign a user in, stop auditing it",
+            skip,
+        ))
+        .with_fix(Fix::choice("if the log may hold them", keep))
 }
 
 fn finding(OwnRecording { table, log, .. }: &OwnRecording, column: &str, reason: &str) -> Finding {

@@ -16,6 +16,7 @@ use crate::engines::audit::log::sealing::lane;
 use crate::engines::audit::log::{self, in_entry_format, table_name};
 use crate::engines::audit::reading::entry::{LogEntry, OWN_COLUMNS};
 use crate::engines::audit::reading::image::{self, Image};
+use crate::engines::audit::reading::scope;
 use crate::engines::audit::reading::timeline::ChangeKind;
 use crate::engines::audit::recording::{self, images};
 use crate::engines::audit::source::Source;
@@ -197,8 +198,10 @@ fn open<T>(table: Oid, work: impl FnOnce(Rc<HistoryReader>) -> T) -> T {
     };
     refuse_partition(table, None);
     require(table);
-    let log = HistoryReader::of(table, None).log.table;
+    let reader = HistoryReader::of(table, None);
+    let log = reader.log.table;
     require(log);
+    scope::require_visible(log, table, &reader.timeline);
     rewrite::lock_and_read(&[table, log], || {
         // Get the reader again, because a migration may have committed while we waited for the
         // locks.

@@ -16,6 +16,7 @@ use crate::engines::audit::operation::Operation;
 use crate::engines::audit::reading::columns::ColumnReplacement;
 use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::Image;
+use crate::engines::audit::reading::scope;
 use crate::engines::audit::reading::timeline::{ChangeKind, HistoryBreak};
 use crate::engines::audit::recording;
 use crate::error::{self, undo as errors};
@@ -59,6 +60,7 @@ pub fn at_entry(
 ) -> RowVersion {
     let reader = &audited_row.reader;
     refuse_partition(reader.table, None);
+    scope::require_visible(reader.log.table, reader.table, &reader.timeline);
     reader.require_new_values();
     let row = format!(
         "row {} of {}",

@@ -4,9 +4,11 @@
 
 use super::{accepted, access, audited_tables, table_name};
 use crate::attachment::table::Table;
+use crate::engines::audit::spec::Privacy;
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::query::{self, Snapshot};
+use crate::text::sql_layout::for_comment;
 use pgrx::pg_sys::Oid;
 
 /// A grantee of SELECT on the log, with one limited role that has its privileges.
@@ -14,6 +16,8 @@ pub struct UnlimitedReader {
     pub grantee: String,
     pub role: String,
     pub table_names: String,
+    /// The grantee owns the log, so only forced policies on the log can limit it.
+    pub is_owner: bool,
     tables: Vec<Oid>,
 }
 
@@ -32,6 +36,7 @@ pub fn find(log: Oid, tables: Vec<Oid>, role: Option<Oid>) -> Vec<UnlimitedReade
             role: row.required(2),
             table_names: row.required(3),
             tables: row.required(4),
+            is_owner: row.required(5),
         }
     })
 }
@@ -39,8 +44,8 @@ pub fn find(log: Oid, tables: Vec<Oid>, role: Option<Oid>) -> Vec<UnlimitedReade
 /// Returns those of `tables` whose entries must not be shown to the current user.
 /// `Oid::INVALID` stands for a dropped table that had row-level security.
 pub fn hidden_tables(log: Oid, tables: impl IntoIterator<Item = Oid>) -> Vec<Oid> {
-    // Most callers own the log, or are limited on no table, and need no query.
-    if access::owns(log) || catalog::is_row_security_active(log) {
+    // Most callers are limited on no table, and need no query.
+    if catalog::is_row_security_active(log) {
         return Vec::new();
     }
     let mut limited: Vec<_> = tables.into_iter().collect();
@@ -56,24 +61,33 @@ pub fn hidden_tables(log: Oid, tables: impl IntoIterator<Item = Oid>) -> Vec<Oid
 /// Raises 42501 if one of `tables` is among the [`hidden_tables`].
 pub fn require_visible(log: Oid, tables: impl IntoIterator<Item = Oid>) {
     if let Some(&table) = hidden_tables(log, tables).first() {
-        error::raise(error::audit::bypassed_policy(
-            &table_name(table),
-            &table_name(log),
-        ));
+        refuse(log, &table_name(table));
     }
 }
 
-/// Returns the names of a table and its partitions if it has row-level security, and otherwise
-/// none.
-pub fn limited_names(table: Oid) -> Vec<(String, String)> {
-    let sql = "SELECT true FROM pg_class WHERE oid = $1 AND relrowsecurity";
-    if !Snapshot::Latest.run(|| query::is_true(sql, &[table.into()])) {
-        return Vec::new();
+/// Raises the error for a current user from whom the entries of `table` are hidden.
+pub fn refuse(log: Oid, table: &str) -> ! {
+    if !access::owns(log) {
+        error::raise(error::audit::bypassed_policy(table, &table_name(log)));
     }
-    let family = audited_tables::with_partitions(table)
-        .into_iter()
-        .filter_map(Table::of);
-    family
-        .map(|one| (one.name.schema, one.name.relation))
-        .collect()
+    let role = query::values::<String>("SELECT quote_ident(current_user)", &[]).concat();
+    let acceptance = for_comment(&accepted::call(log, &role));
+    error::raise(error::audit::bypassed_forced_policy(
+        table,
+        &table_name(log),
+        &acceptance,
+    ))
+}
+
+/// Adds the table's row-level security to the `privacy` of a note, because the catalog no longer
+/// shows it once the table is dropped.
+pub fn with_row_security(table: Oid, mut privacy: Privacy) -> Privacy {
+    let sql = "SELECT relforcerowsecurity FROM pg_class WHERE oid = $1 AND relrowsecurity";
+    if let Some(is_forced) = Snapshot::Latest.run(|| query::value(sql, &[table.into()])) {
+        let family = audited_tables::with_partitions(table).into_iter();
+        let names = family.filter_map(Table::of).map(|one| one.name);
+        privacy.limited = names.map(|name| (name.schema, name.relation)).collect();
+        privacy.forced = is_forced;
+    }
+    privacy
 }

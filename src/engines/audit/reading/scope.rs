@@ -10,11 +10,11 @@ use super::timeline::Timeline;
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::audited_tables;
-use crate::engines::audit::log::note::{self, Note, TableIdentity};
+use crate::engines::audit::log::note::{self, GapCause, Note, NoteEvent, TableIdentity};
 use crate::engines::audit::log::{Log, table_name};
-use crate::engines::audit::log::{notes, readers};
+use crate::engines::audit::log::{access, notes, readers};
 use crate::engines::audit::source::Source;
-use crate::engines::audit::spec::Recording;
+use crate::engines::audit::spec::{Privacy, Recording};
 use crate::error::{self, audit as errors};
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, lookup};
@@ -162,27 +162,58 @@ impl LogScope {
     pub fn hidden_dropped_tables(&self) -> Vec<TableAlias> {
         let log = &self.layout.log;
         let notes = notes::of(log);
+        let is_owner = access::owns(log.table);
         let mut aliases = Vec::new();
         for (index, note) in notes.iter().enumerate() {
-            if let Some((_, privacy)) = note.event.privacy()
-                && !privacy.limited.is_empty()
+            let Some((identity, privacy)) = note.event.privacy() else {
+                continue;
+            };
+            if privacy.limited.is_empty()
+                || is_owner && !privacy.forced
+                || self.has_outlived(note, identity, privacy.forced)
             {
-                let ended = privacy.limited.iter().map(|(schema, name)| TableAlias {
-                    table: Oid::INVALID,
-                    identity: TableIdentity {
-                        schema: schema.clone(),
-                        name: name.clone(),
-                        key: Vec::new(),
-                    },
-                    until: note.at,
-                });
-                aliases.extend(names::aliases(&notes[..index], ended.collect()));
+                continue;
             }
+            let ended = privacy.limited.iter().map(|(schema, name)| TableAlias {
+                table: Oid::INVALID,
+                identity: TableIdentity {
+                    schema: schema.clone(),
+                    name: name.clone(),
+                    key: Vec::new(),
+                },
+                until: note.at,
+            });
+            aliases.extend(names::aliases(&notes[..index], ended.collect()));
         }
         if aliases.is_empty() || readers::hidden_tables(log.table, [Oid::INVALID]).is_empty() {
             return Vec::new();
         }
         aliases
+    }
+
+    /// Checks whether the table of a note still exists, so that its current policies apply. A table
+    /// without audit triggers is dropped without a note, so one of the same name counts only if it
+    /// has row-level security too.
+    fn has_outlived(&self, note: &Note, name: &TableIdentity, was_forced: bool) -> bool {
+        if matches!(
+            note.event,
+            NoteEvent::Gap {
+                cause: GapCause::TableDropped,
+                ..
+            }
+        ) {
+            return false;
+        }
+        let had_name =
+            |alias: &TableAlias| alias.identity.has_name_of(name) && note.at <= alias.until;
+        let mut namesakes = self
+            .tables
+            .iter()
+            .filter(|one| one.aliases.iter().any(had_name));
+        namesakes.any(|one| {
+            let now = readers::with_row_security(one.oid, Privacy::default());
+            !now.limited.is_empty() && (now.forced || !was_forced)
+        })
     }
 
     /// Returns the table of an entry, or `None` if its table name matches none in this scope. In a
@@ -194,25 +225,31 @@ impl LogScope {
     }
 }
 
-/// Raises 42501 if the log would show the current user what the policies of `table` hide, or those
-/// of a table from which it was detached.
+/// Raises 42501 if the log would show the current user what the policies of `table` hide. The same
+/// applies to each table whose entries are part of its history: one from which it was detached,
+/// and a renamed or dropped one whose name it has taken.
 pub fn require_visible(log: Oid, table: Oid, timeline: &Timeline) {
-    let mut tables = vec![table];
-    if timeline.was_partition {
-        let is_own = |alias: &TableAlias| {
-            timeline
-                .aliases
-                .iter()
-                .any(|own| own.identity.has_name_of(&alias.identity))
-        };
-        let scope = LogScope::of(log);
-        let parents = scope
-            .tables
-            .iter()
-            .filter(|one| one.aliases.iter().any(is_own));
-        tables.extend(parents.map(|one| one.oid));
+    readers::require_visible(log, [table]);
+    if !timeline.may_inherit_entries {
+        return;
     }
-    readers::require_visible(log, tables);
+
+    let is_inherited = |alias: &TableAlias| {
+        let mut own = timeline.aliases.iter();
+        own.any(|own| own.identity.has_name_of(&alias.identity) && alias.until <= own.until)
+    };
+    let scope = LogScope::of(log);
+    let others = scope
+        .tables
+        .iter()
+        .filter(|one| one.aliases.iter().any(is_inherited));
+    readers::require_visible(log, others.map(|one| one.oid));
+    if scope.hidden_dropped_tables().iter().any(is_inherited) {
+        readers::refuse(
+            log,
+            &format!("an earlier table named {}", table_name(table)),
+        );
+    }
 }
 
 /// Returns the existing tables that are or were audited in a log. Partitions of an audited table

@@ -11,8 +11,8 @@ use super::columns::ColumnHistory;
 use super::image::{self, Image};
 use crate::attachment::table::Table;
 use crate::engines::audit::log::accepted;
-use crate::engines::audit::spec::Recording;
 pub use crate::engines::audit::spec::SettingColumns;
+use crate::engines::audit::spec::{Recording, key_columns};
 use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{columns, defaults, lookup};
 use crate::pg::query::{self, Snapshot};
@@ -38,16 +38,23 @@ impl SettingColumns {
             stored.values.contains(name)
                 || name.to_lowercase().ends_with("value") && !stored.names.contains(name)
         };
-        let audited = recording.image_columns(table).into_iter();
-        let mut values: Vec<_> = audited.map(|column| column.name).collect();
-        values.retain(is_value);
-        if values.is_empty() {
+        let mut candidates = recording.image_columns(table);
+        if !candidates.iter().any(|column| is_value(&column.name)) {
             return SettingColumns::default();
         }
 
         let root = lookup::ancestors(table).pop().unwrap_or(table);
         let accepted = accepted::columns(log, &Table::existing(root));
-        values.retain(|name| !accepted.contains(name));
+        // The discount of the coupon `SECRET-SALE` is no secret, and an entry cannot omit its key.
+        // The type categories are those of numbers, booleans and times.
+        let key = key_columns(table);
+        candidates.retain(|column| {
+            !b"NBD".contains(&PgType::of(column.type_oid).category)
+                && !key.contains(&column.name)
+                && !accepted.contains(&column.name)
+        });
+        let mut values: Vec<_> = candidates.iter().map(|one| one.name.clone()).collect();
+        values.retain(is_value);
 
         let in_keys =
             Snapshot::Latest.run(|| query::values::<i16>(IN_UNIQUE_KEYS, &[table.into()]));
@@ -55,8 +62,7 @@ impl SettingColumns {
         for column in columns::all(table) {
             let inputs = defaults::inputs(table, &column);
             if inputs.iter().any(|input| values.contains(input))
-                && recording.records(&column.name)
-                && !accepted.contains(&column.name)
+                && candidates.iter().any(|one| one.name == column.name)
                 && !values.contains(&column.name)
             {
                 values.push(column.name.clone());

@@ -99,8 +99,9 @@ pub struct Timeline {
     /// logged now. For example, the option `record` was then switched from `changes` to `rows`.
     pub partial_until: Option<i64>,
     pub removals: Vec<Removal>,
-    /// The table was detached from an audited table, whose policies cover its earlier entries.
-    pub was_partition: bool,
+    /// Another table's policies may cover some entries under this table's names: the table was
+    /// detached from it, or has taken its name.
+    pub may_inherit_entries: bool,
     /// When the table last took the name of another audited table, as a copy does in a
     /// copy-and-swap migration. The entries of both tables before that time count as its history.
     pub swapped_at: Option<i64>,
@@ -228,6 +229,9 @@ impl Timeline {
             let earliest = &trail.earliest;
             let is_own = |table: &TableIdentity| trail.has(table);
             timeline.notes.push((note.at, note.began));
+            if let Some((_, privacy)) = note.event.privacy() {
+                timeline.may_inherit_entries |= !privacy.limited.is_empty();
+            }
 
             let mut remove = |table: &TableIdentity, bounds: Option<String>| {
                 let place = earliest
@@ -257,6 +261,7 @@ impl Timeline {
             let mut at = note.at;
             let (kind, what) = match &note.event {
                 NoteEvent::TableRenamed { former, .. } => {
+                    timeline.may_inherit_entries |= !changes_own_names && is_own(former);
                     // Another table `orders` may have been renamed before ours took that name. Its
                     // older entries then count as our history, but our table lacks its rows, so
                     // treat them as removed.
@@ -283,7 +288,7 @@ impl Timeline {
                     (ChangeKind::Gap, what)
                 }
                 NoteEvent::PartitionLeft { partition, .. } if is_own(partition) => {
-                    timeline.was_partition = true;
+                    timeline.may_inherit_entries = true;
                     continue;
                 }
                 NoteEvent::RecordingStarted { table } if is_own(table) => {

@@ -11,7 +11,7 @@
 //! new name until auditing restarts.
 
 use crate::attachment::table::Table;
-use crate::attachment::{options, store, stored_rules};
+use crate::attachment::{options, secrets, store, stored_rules};
 use crate::engines::audit::log::OpenLog;
 use crate::engines::audit::log::note::{Note, NoteEvent};
 use crate::engines::audit::reading::names::{self, TableAlias};
@@ -73,13 +73,14 @@ impl EarlierRecordings {
             .iter()
             .flat_map(|notes| names::noted_tables(notes));
         let originals = recorded.chain(noted).filter_map(|table| {
-            let exclude = match store::read::<Recording>(table.oid) {
+            let mut exclude = match store::read::<Recording>(table.oid) {
                 Some(recording) => recording.exclude,
                 None => {
                     let (_, ended) = self.last_start_or_stop(&table)?.privacy()?;
                     [ended.exclude.clone(), renamed(table.oid)].concat()
                 }
             };
+            exclude.retain(|name| secrets::is_confidential(table.oid, name));
             (!exclude.is_empty()).then(|| (columns::all(table.oid), exclude))
         });
         originals.collect()

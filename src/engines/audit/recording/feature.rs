@@ -11,7 +11,7 @@ use crate::attachment::fix::{FixStatement, select};
 use crate::attachment::literal::{document, text_array};
 use crate::attachment::names::NameResolver;
 use crate::attachment::problem::{ProblemCollector, ProblemLevel, are_comparable};
-use crate::attachment::secrets::{self, NameLists};
+use crate::attachment::secrets;
 use crate::attachment::stored_rules::RuleKey;
 use crate::attachment::table::Table;
 use crate::attachment::trigger::TriggerDefinition;
@@ -136,14 +136,6 @@ impl FeatureSpec for Recording {
         }
 
         check.writes_log(&log, TableWrite::Insert);
-        // Report audited columns whose names already counted as secrets in release 0.6.0, such as
-        // `password`. Names that later releases added only get the warning `audit_secret`.
-        secrets::report(
-            check,
-            "the audit log",
-            |_| super::secrets::unaccepted(table, self, NameLists::First),
-            |column| super::secrets::fixes(table, log.oid, column),
-        );
         Some(())
     }
 
@@ -209,11 +201,6 @@ impl FeatureHooks for Recording {
 
     fn after_ddl(&self, table: &Table) {
         follow::after(table.oid);
-    }
-
-    fn accept_secrets(&mut self, table: &Table) {
-        let suspects = super::secrets::suspects(table.oid, self, NameLists::First);
-        self.accepted = secrets::to_accept(table, suspects);
     }
 
     fn before_trigger_switch(&self, table: &Table, triggers: &[&str], is_on: bool) {

@@ -38,7 +38,8 @@ struct StateBeforeDdl {
     rewritten: Vec<String>,
     casts: Vec<UsingCast>,
     identity: TableIdentity,
-    limited: Vec<(String, String)>,
+    /// Has only the fields on row-level security.
+    row_security: Privacy,
     partitions: Vec<(Oid, RelationName)>,
     /// The SQL constraint of each partition that the statement may drop or detach, after which it
     /// could no longer be read.
@@ -65,7 +66,7 @@ pub fn before(table: Oid) {
         rewritten: Vec::new(),
         casts: Vec::new(),
         identity: TableIdentity::of(&relation),
-        limited: readers::limited_names(table),
+        row_security: readers::with_row_security(table, Privacy::default()),
         partitions: partitions(table),
         bounds: HashMap::new(),
         types: types(&relation),
@@ -80,7 +81,10 @@ pub fn before(table: Oid) {
 /// Writes the note that the table was dropped. It stores the excluded columns, and the names that
 /// [`before`] has saved of a table with row-level security.
 pub fn note_drop(table: &Table, recording: &Recording) {
-    let limited = BEFORE.with_borrow(|all| Some(all.get(&table.oid)?.limited.clone()));
+    let saved = BEFORE.with_borrow(|all| Some(all.get(&table.oid)?.row_security.clone()));
+    let Privacy {
+        limited, forced, ..
+    } = saved.unwrap_or_default();
     let detail = "the table was dropped";
     let event = NoteEvent::Gap {
         table: gap::identity(table),
@@ -89,7 +93,8 @@ pub fn note_drop(table: &Table, recording: &Recording) {
         columns: None,
         converted: Vec::new(),
         privacy: Some(Privacy {
-            limited: limited.unwrap_or_default(),
+            limited,
+            forced,
             ..recording.privacy()
         }),
     };

@@ -53,10 +53,8 @@ pub fn write(table: &Table, recording: &Recording, cause: GapCause, detail: &str
         detail: detail.to_owned(),
         columns: None,
         converted: Vec::new(),
-        privacy: (cause == GapCause::TriggersOff).then(|| Privacy {
-            limited: readers::limited_names(table.oid),
-            ..recording.privacy()
-        }),
+        privacy: (cause == GapCause::TriggersOff)
+            .then(|| readers::with_row_security(table.oid, recording.privacy())),
     };
     write_note(table, recording, event, detail);
 }

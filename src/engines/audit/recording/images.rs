@@ -38,6 +38,9 @@ pub struct ImageColumn {
     /// The SQL name of the column's type if it is or contains `json`, whose values `jsonb` may
     /// reject.
     pub json_type: Option<String>,
+    /// The type is or contains `jsonb` or `numeric`, whose text can be 10,000 times as long as the
+    /// stored value.
+    pub has_numerics: bool,
     pub geometry: Option<GeometryType>,
 }
 
@@ -45,6 +48,7 @@ impl ImageColumn {
     fn of(column: Column) -> ImageColumn {
         let quoted = quote_ident(&column.name);
         let is_variable = PgType::of(column.type_oid).length < 0;
+        let contains = |part| is_variable && types::contains(column.type_oid, part);
 
         ImageColumn {
             size: match column.type_oid {
@@ -59,8 +63,9 @@ impl ImageColumn {
                 pg_sys::BYTEAOID => format!("r.{quoted}"),
                 _ => format!("convert_to(r.{quoted}::text, 'UTF8')"),
             },
-            json_type: types::contains(column.type_oid, pg_sys::JSONOID)
-                .then(|| types::bare_name(column.type_oid)),
+            json_type: contains(pg_sys::JSONOID).then(|| types::bare_name(column.type_oid)),
+            has_numerics: (contains(pg_sys::JSONBOID) || contains(pg_sys::NUMERICOID))
+                && !contains(pg_sys::JSONOID),
             geometry: GeometryType::of(catalog::base_type(column.type_oid)),
             greatest_number: insert_columns::greatest_number(catalog::base_type(column.type_oid)),
             name: column.name,

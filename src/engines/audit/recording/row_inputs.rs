@@ -5,7 +5,6 @@
 use super::entry_sql::{EntrySql, Input, InsertVariant};
 use super::images::LARGE;
 use super::unfit_json::{self, JsonProbe};
-use crate::engines::audit::log::accepted;
 use crate::engines::audit::operation::Operation;
 use crate::engines::audit::reading::settings::{SettingColumns, is_secret_name};
 use crate::engines::audit::source::Source;
@@ -30,7 +29,8 @@ const MAX_VALUE: JsonbExtent = JsonbExtent {
     text: 32_000_000,
     depth: 1_000,
 };
-/// The limit for the text of all values of a row. An entry can have four images.
+/// The limit for the text of all values of a row, of which an entry can have four images. No longer
+/// value is printed to compute its hash either.
 const MAX_IMAGE_TEXT: usize = 200_000_000;
 /// An image of at most this many stored bytes cannot reach [`MAX_VALUE`], because a number of
 /// 147,456 characters takes 12 bytes, and a level 8.
@@ -46,7 +46,6 @@ pub struct RowInputs {
     first_excluded: usize,
     /// For each audited column, whether it is the value of a setting, which may be a secret.
     is_setting: Vec<bool>,
-    log: pg_sys::Oid,
     is_key: Vec<bool>,
     /// For each audited column, whether it references the person who owns the row, as `author_id`
     /// does.
@@ -115,7 +114,6 @@ impl RowInputs {
             }),
             is_owner: are_among(&entry_sql.owners),
             is_setting: are_among(&settings.values),
-            log,
             probes: unfit_json::probes(&entry_sql),
             is_key,
             stored,
@@ -216,31 +214,14 @@ impl RowInputs {
         places
     }
 
-    /// Checks whether the row is named like a secret, before or after its change. Raises an error if
-    /// its value is in the primary key, which an entry cannot omit.
+    /// Checks whether the row is named like a secret, before or after its change.
     fn is_secret_setting(&self, row: &ChangedRow) -> bool {
-        let audited = self.is_key.len();
-        let is_secret = (audited..self.first_excluded).any(|place| {
+        (self.is_key.len()..self.first_excluded).any(|place| {
             let mut texts = [RowSide::Old, RowSide::New]
                 .into_iter()
                 .filter_map(|side| row.text(side, place));
             texts.any(|text| is_secret_name(&text))
-        });
-
-        if is_secret
-            && let Some(place) = (0..audited).find(|&i| self.is_setting[i] && self.is_key[i])
-        {
-            let EntrySql { table, columns, .. } = &self.entry_sql;
-            let table = catalog::quote_qualified(&table.schema, &table.name);
-            let acceptance =
-                accepted::call(self.log, &format!("{table}.{}", columns[place].quoted));
-            error::raise(error::audit::secret_key(
-                &table,
-                &columns[place].name,
-                &acceptance,
-            ));
-        }
-        is_secret
+        })
     }
 
     /// Measures `image`, which has the columns `places`. Returns another image if it has values
@@ -275,7 +256,10 @@ impl RowInputs {
             if !oversized.contains(&place) {
                 return convert(place);
             }
-            let mut hash = None;
+            let mut hash = self.unprintable(row, side, place);
+            if hash.is_some() {
+                return hash;
+            }
             let sql = self.entry_sql.columns[place].hash_query();
             with_settings(&[SAFE_SEARCH_PATH], || {
                 query::for_each(&sql, &[row.argument(side, place)], |found| {
@@ -285,6 +269,30 @@ impl RowInputs {
             hash
         };
         (Some(row.image(side, places, unlogged, replace).0), size)
+    }
+
+    /// Handles a value whose text would exceed [`MAX_IMAGE_TEXT`], as 20 kB of numbers such as
+    /// `1e131071` do. Raises an error for a new value. For one that the table already had, returns
+    /// the hash of its stored form, so that its row can still be updated and deleted.
+    fn unprintable(&self, row: &ChangedRow, side: RowSide, place: usize) -> Option<StoredJsonb> {
+        let EntrySql { table, columns, .. } = &self.entry_sql;
+        if !columns[place].has_numerics {
+            return None;
+        }
+        let (_, stored) = row.image(side, &[place], &[], |_| None);
+        let length = stored.member_extents().next()?.text;
+        if length <= MAX_IMAGE_TEXT {
+            return None;
+        }
+
+        if side == RowSide::New && row.is_changed(place) {
+            let table = catalog::quote_qualified(&table.schema, &table.name);
+            let column = &columns[place].name;
+            error::raise(error::audit::long_value(&table, column, MAX_IMAGE_TEXT));
+        }
+        let sql = "SELECT jsonb_build_object('sha256', encode(sha256($1), 'hex'), 'length', $2)";
+        let arguments = [stored.bytes().into(), (length as i64).into()];
+        query::rows(sql, &arguments, |found| found.jsonb(1)).pop()?
     }
 
     fn require_value(&self, row: &ChangedRow, index: usize) {
@@ -335,6 +343,11 @@ impl RowInputs {
     ) -> Option<StoredJsonb> {
         let statement = self.conversions[place].as_ref()?;
         let size = row.size(side, place)?;
+        if size > LARGE
+            && let Some(hash) = self.unprintable(row, side, place)
+        {
+            return Some(hash);
+        }
         let has_json = self.entry_sql.columns[place].json_type.is_some();
         let texts = if has_json { Some(unfit()) } else { None };
 

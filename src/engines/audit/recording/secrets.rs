@@ -8,7 +8,6 @@
 use crate::attachment::fix::{Fix, select};
 use crate::attachment::literal::text_array;
 use crate::attachment::secrets;
-use crate::attachment::secrets::NameLists;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::accepted;
 use crate::engines::audit::spec::{Recording, add_missing};
@@ -87,9 +86,9 @@ pub fn accepted_by_log(table: &Table, recording: &Recording) -> Vec<String> {
         .map_or_else(Vec::new, |log| accepted::columns(log, table))
 }
 
-pub fn suspects(table: Oid, recording: &Recording, lists: NameLists) -> Vec<String> {
+pub fn suspects(table: Oid, recording: &Recording) -> Vec<String> {
     let excluded = [&recording.exclude[..], &recording.absent].concat();
-    let mut names = secrets::suspects_by(lists, table, &excluded);
+    let mut names = secrets::suspects(table, &excluded);
     names.retain(|name| {
         recording.records(name)
             && columns::named(table, name).is_some_and(|column| !column.is_virtual())
@@ -97,10 +96,10 @@ pub fn suspects(table: Oid, recording: &Recording, lists: NameLists) -> Vec<Stri
     names
 }
 
-pub fn unaccepted(table: &Table, recording: &Recording, lists: NameLists) -> Vec<String> {
-    let mut names = suspects(table.oid, recording, lists);
+pub fn unaccepted(table: &Table, recording: &Recording) -> Vec<String> {
+    let mut names = suspects(table.oid, recording);
     names.retain(|name| !is_accepted(table, recording, name));
-    secrets::unaccepted(table, names, &[])
+    secrets::to_report(table, names)
 }
 
 /// Returns the audited text columns with inconclusive names, such as `mailbox_pass`, that the owner
@@ -112,9 +111,9 @@ pub fn ambiguous(table: &Table, recording: &Recording) -> Vec<String> {
             && !column.is_virtual()
             && recording.records(&column.name)
             && !is_accepted(table, recording, &column.name)
-            && !suspects(table.oid, recording, NameLists::All).contains(&column.name)
+            && !suspects(table.oid, recording).contains(&column.name)
     });
-    secrets::unaccepted(table, columns.map(|column| column.name).collect(), &[])
+    secrets::to_report(table, columns.map(|column| column.name).collect())
 }
 
 /// Checks whether the owner has agreed to log a column: by listing it in the log's option
@@ -127,7 +126,7 @@ pub fn is_accepted(table: &Table, recording: &Recording, column: &String) -> boo
 /// and the suspects that it cannot exclude, such as the key `code` beside an excluded `old_code`.
 /// Omits the columns that the log accepts, which become suspects again if it ceases to.
 pub fn to_accept(table: &Table, recording: &Recording, former_exclude: &[String]) -> Vec<String> {
-    let suspects = suspects(table.oid, recording, NameLists::All);
+    let suspects = suspects(table.oid, recording);
     let by_log = accepted_by_log(table, recording);
     let columns = recording.image_columns(table.oid).into_iter();
     let mut names: Vec<_> = columns.map(|column| column.name).collect();

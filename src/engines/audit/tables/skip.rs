@@ -7,36 +7,7 @@ use crate::engines::audit::spec::AuditLog;
 use crate::pg::catalog::{citus, columns, lookup};
 use crate::pg::query::{self, Snapshot};
 use crate::state::module_tables;
-
-/// The tables in which migration tools list the migrations that have run.
-const MIGRATION_TABLES: [&str; 26] = [
-    "__diesel_schema_migrations",
-    "__drizzle_migrations",
-    "__EFMigrationsHistory",
-    "_prisma_migrations",
-    "_sqlx_migrations",
-    "alembic_version",
-    "ar_internal_metadata",
-    "atlas_schema_revisions",
-    "databasechangelog",
-    "databasechangeloglock",
-    "django_migrations",
-    "doctrine_migration_versions",
-    "flyway_schema_history",
-    "goose_db_version",
-    "gorp_migrations",
-    "knex_migrations",
-    "knex_migrations_lock",
-    "kysely_migration",
-    "kysely_migration_lock",
-    "migrations",
-    "mikro_orm_migrations",
-    "pgmigrations",
-    "schema_migrations",
-    "seaql_migrations",
-    "SequelizeMeta",
-    "typeorm_metadata",
-];
+use crate::text::words::MIGRATION_TABLES;
 
 const IS_OF_EXTENSION: &str =
     "SELECT true FROM pg_depend WHERE (classid, objid, deptype) = ('pg_class'::regclass, $1, 'e')";
@@ -95,10 +66,7 @@ impl SkipReason {
         } else if table.primary_key().is_empty() {
             SkipReason::NoKey
         } else {
-            let suspects = secrets::suspects(table.oid, &[]);
-            let has_secret_key = table.primary_key().iter().any(|key| suspects.contains(key));
-            return (has_secret_key || secrets::table_looks_secret(table))
-                .then_some(SkipReason::Secret);
+            return looks_secret(table).then_some(SkipReason::Secret);
         };
         Some(reason)
     }
@@ -129,4 +97,11 @@ impl SkipReason {
             }
         }
     }
+}
+
+/// Checks whether the table looks like one of sessions or tokens, or has a secret as its key.
+pub fn looks_secret(table: &Table) -> bool {
+    let suspects = secrets::suspects(table.oid, &[]);
+    secrets::table_looks_secret(table)
+        || table.primary_key().iter().any(|key| suspects.contains(key))
 }

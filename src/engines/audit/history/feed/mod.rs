@@ -181,11 +181,8 @@ impl Feed {
     fn lines_of(&self, item: FeedItem) -> Vec<FeedLine> {
         let scope = &self.query.scope;
         let origin = &item.entry.origin;
-        if self
-            .hidden
-            .iter()
-            .any(|one| origin.among(&one.aliases).is_some())
-        {
+        let is_among = |aliases: &[TableAlias]| origin.among(aliases).is_some();
+        if self.hidden.iter().any(|one| is_among(&one.aliases)) || is_among(&self.hidden_dropped) {
             return Vec::new();
         }
         let table = scope.table_of(origin);
@@ -193,7 +190,6 @@ impl Feed {
         let name = match table {
             Some(table) => Some(table.name.clone()),
             None if !scope.is_whole_log => return Vec::new(),
-            None if origin.among(&self.hidden_dropped).is_some() => return Vec::new(),
             None => origin
                 .table
                 .as_ref()

@@ -6,7 +6,7 @@ CREATE TABLE agents (id int PRIMARY KEY);
 CREATE TABLE cache_item (id int PRIMARY KEY);
 CREATE TABLE cachets (id int PRIMARY KEY, agent int REFERENCES agents);
 CREATE TABLE "EmailVerifications" (id int PRIMARY KEY);
-SELECT test.equal(array_agg(table_name), ARRAY['public."EmailVerifications"', 'public.cache_item']) FROM audit_tables() WHERE recorded AND note ~ 'tokens';
+SELECT test.equal(array_agg(table_name), ARRAY['public."EmailVerifications"', 'public.cache_item']) FROM audit_tables() WHERE NOT recorded AND note = 'looks secret';
 SELECT test.equal(note, NULL) FROM audit_tables('{agents}');
 
 CREATE SCHEMA sales CREATE TABLE quotas (id int PRIMARY KEY, agent int REFERENCES public.agents);
