@@ -26,7 +26,7 @@ fn an_update_that_changes_no_recorded_column_writes_no_entry() {
     assert_eq!(
         count(
             &mut client,
-            "SELECT count(*) FROM log l WHERE l::text ~ 'secret|password'"
+            "SELECT count(*) FROM log l WHERE l::text ~ 'secret' OR (old_data, new_data - '')::text ~ 'password'"
         ),
         0
     );

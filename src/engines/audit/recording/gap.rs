@@ -11,7 +11,7 @@ use crate::engines::audit::log::sealing::{seal, unsealed};
 use crate::engines::audit::log::{audited_tables, readers};
 use crate::engines::audit::reading::names::{self, TableAlias};
 use crate::engines::audit::source::Source;
-use crate::engines::audit::spec::{Privacy, Recording};
+use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog::{self, lookup, quote_ident};
 use crate::pg::query::{self, Snapshot};
