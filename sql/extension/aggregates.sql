@@ -64,7 +64,8 @@ COMMENT ON AGGREGATE k_anonymous_percentile(uuid, numeric, double precision, int
 $$Returns the mean of the k values around a percentile, from the largest value of each person.
 
 The median is NULL if fewer than k people are outside its window. Other windows move outward until they no longer overlap the
-median's.
+median's. A value that k people share, such as 0, is the result if it fills most of the window. If it fills less, the result is NULL
+unless the window's values are within a factor of two.
 
 Arguments:
 - subject: The person's id.

@@ -3,6 +3,7 @@
 //!
 //! No statistic may describe fewer than k people. So a quantile is the mean of a *window* of at
 //! least k neighbouring values: with k = 5, the median of 11 people is the mean of the 4th to 8th.
+//! [`windows`] has the exception for a value that many people share.
 //! The *range* is a benchmark's optional `minimum` and `maximum`, which determine its rounding
 //! *step*.
 
@@ -192,10 +193,20 @@ impl Histogram {
         move |value| if value.abs() < noise { 0.0 } else { value }
     }
 
-    /// Returns the mean of the window around the quantile `fraction`, or `None` if there are too
-    /// few people for it.
+    fn run_at(&self, position: i64) -> Run {
+        let mut run = (0.0, 0..0);
+        for (value, people) in self.bins() {
+            run = (value, run.1.end..run.1.end + people);
+            if run.1.end > position {
+                break;
+            }
+        }
+        run
+    }
+
+    /// Returns the mean of the [`windows`] of the quantile `fraction`, if it has any.
     pub fn quantile(&self, fraction: f64, k: i64) -> Option<f64> {
-        let [one, other] = windows(self.people(), fraction, k)?;
+        let [one, other] = windows(self.people(), fraction, k, |at| self.run_at(at))?;
         Some(if one == other {
             self.mean(one)
         } else {
@@ -204,13 +215,39 @@ impl Histogram {
     }
 }
 
+/// A value, and the positions of all people who have it.
+pub type Run = (f64, Range<i64>);
+
 /// Returns two windows, as positions in the sorted values. The quantile is the mean of their means.
 ///
 /// They are identical except in one case. Among 4k people, a median of k + 1 values and two
 /// quartiles of k would leave k - 1 people, whose sum the average would reveal. The median then
 /// uses two windows of k that are one position apart, so that its outermost values count half.
-pub fn windows(people: i64, fraction: f64, k: i64) -> Option<[Range<i64>; 2]> {
+///
+/// A reader may know a value that k people share, such as a bonus of 0. The mean of four zeros and
+/// one bonus would reveal that bonus. So if such a value fills most of the window, it is the
+/// quantile. If it fills less, there is no quantile unless the window's values are within a factor
+/// of two. `run_at` returns the run that includes a position.
+pub fn windows(
+    people: i64,
+    fraction: f64,
+    k: i64,
+    run_at: impl Fn(i64) -> Run,
+) -> Option<[Range<i64>; 2]> {
     let Range { start, end } = window(people, fraction, k)?;
+    let [(lowest, first), (highest, last)] = [start, end - 1].map(run_at);
+    let mut shared = vec![first, last];
+    shared.retain(|run| run.end - run.start >= k);
+
+    let fills_most =
+        |run: &&Range<i64>| 2 * (run.end.min(end) - run.start.max(start)) > end - start;
+    if let Some(run) = shared.iter().find(fills_most) {
+        return Some([run.start..run.start + k, run.start..run.start + k]);
+    }
+    if !shared.is_empty() && 2.0 * (highest - lowest) > lowest.abs().max(highest.abs()) {
+        return None;
+    }
+
     let shift = i64::from(people == 4 * k && end - start > k);
     Some([start..end - shift, start + shift..end])
 }
@@ -288,7 +325,8 @@ mod tests {
     #[test]
     fn published_windows_do_not_overlap_and_leave_k_people_or_none() {
         for (k, people) in (3..12).flat_map(|k| (k..150).map(move |people| (k, people))) {
-            let published = [0.25, 0.5, 0.75, 0.9].map(|at| windows(people, at, k));
+            let distinct = |at: i64| (at as f64, at..at + 1);
+            let published = [0.25, 0.5, 0.75, 0.9].map(|at| windows(people, at, k, distinct));
             assert_eq!(
                 published[0].is_some() && published[2].is_some(),
                 people >= 4 * k

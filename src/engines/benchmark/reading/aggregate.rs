@@ -163,8 +163,8 @@ fn k_anonymous_avg_result(people: Internal) -> Option<AnyNumeric> {
     Some(mean(&values(state(&people)?)?))
 }
 
-/// Returns the mean of the k values around the percentile (k + 1 where that centres the median).
-/// Returns NULL if fewer than k people are beyond the percentile, or outside the median's values.
+/// Returns the mean of the k values around the percentile (k + 1 where that centres the median),
+/// or NULL if [`windows`] finds none that is safe to publish.
 #[pg_extern(immutable, parallel_safe)]
 fn k_anonymous_percentile_result(people: Internal) -> Option<AnyNumeric> {
     let people: &AggregateState = state(&people)?;
@@ -174,7 +174,21 @@ fn k_anonymous_percentile_result(people: Internal) -> Option<AnyNumeric> {
         a.cmp(b)
     });
 
-    let mut windows = windows(values.len() as i64, people.fraction?, people.k as i64)?.to_vec();
+    let run_at = |position: i64| {
+        let value = values[position as usize];
+        let start = values.partition_point(|other| *other < value);
+        let end = values.partition_point(|other| *other <= value);
+        // A cast would fail for a `numeric` beyond the range of `float8`.
+        let rough = value.to_string().parse().unwrap_or(f64::NAN);
+        (rough, start as i64..end as i64)
+    };
+    let mut windows = windows(
+        values.len() as i64,
+        people.fraction?,
+        people.k as i64,
+        run_at,
+    )?
+    .to_vec();
     windows.dedup();
     let indexes = windows.into_iter().flatten();
     Some(mean(
