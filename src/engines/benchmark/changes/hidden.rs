@@ -9,7 +9,39 @@
 
 use crate::engines::benchmark::arithmetic::statistics::is_scale;
 use crate::engines::benchmark::objects::name::{BenchmarkName, fill_placeholder};
+use crate::engines::benchmark::objects::person_id::IdType;
 use crate::engines::benchmark::objects::range;
+use crate::pg::query::Statement;
+use pgrx::pg_sys;
+
+/// Hides the block of person $1 unless the source still has the person in the block's group. After
+/// a deletion ($2), the person's published value must also be among the remaining ones.
+///
+/// Two cases guard against a concurrent refresh. A deletion always inserts a row, with the
+/// remaining rounded values in `kept`, because the refresh may be publishing the deleted one. A
+/// person without a block gets a row too, because the refresh may be forming one.
+const HIDE_IF_OUTDATED: &str = "
+INSERT INTO <withdrawn> SELECT *<seen> FROM (SELECT $1, coalesce((
+    SELECT (SELECT array_agg(source.bucket) FROM (
+        SELECT bucket, first_value(dimensions COLLATE \"C\") OVER (ORDER BY <latest_first>) AS dimensions
+        FROM <consenting> AS source WHERE subject = $1) AS source WHERE NOT EXISTS (
+        SELECT FROM unnest(block.label, source.dimensions) AS dimension (wanted, found)
+        WHERE wanted IS NOT NULL AND wanted IS DISTINCT FROM found)
+        HAVING NOT $2 OR bool_or(source.bucket = released))
+    FROM <people> AS person JOIN <blocks> AS block USING (block) WHERE person.subject = $1), '{}') OFFSET 0) AS person (subject, kept)
+WHERE $2 OR kept = '{}'";
+
+/// Handles a change of person $1 in a benchmark with series, such as survey questions. The trigger
+/// does not know the series of its row, and a refresh may be forming blocks in any of them. So this
+/// stores the person's dimensions in every series, and after a deletion ($2) the remaining rounded
+/// values. [`HIT_IN_SERIES`] finds the blocks that contradict them.
+const HIDE_IF_OUTDATED_IN_SERIES: &str = "
+INSERT INTO <withdrawn> (subject, seen, present)
+SELECT $1<seen>, jsonb_object_agg(series, present) FROM (
+    SELECT series, jsonb_strip_nulls(jsonb_build_object('dimensions', min(dimensions), 'buckets', jsonb_agg(bucket) FILTER (WHERE $2))) AS present
+    FROM (SELECT series, bucket, first_value(dimensions) OVER (PARTITION BY series ORDER BY <latest_first>) AS dimensions
+          FROM <consenting> AS source WHERE subject = $1) AS source
+    GROUP BY series) AS person";
 
 /// Joins each withdrawal with the person's block. Skips it if the person's published value
 /// (`released`) is among those that the source still has for the person (`kept`).
@@ -57,6 +89,17 @@ pub fn expand(name: &BenchmarkName, statement: &str) -> String {
     };
     let queries = format!("{hit}, hidden AS (SELECT DISTINCT block FROM hit {uncovered})");
     fill_placeholder(statement, "hidden", &queries)
+}
+
+/// Returns [`HIDE_IF_OUTDATED`], or its form for series.
+pub fn hide_if_outdated(benchmark: &BenchmarkName, id_type: IdType) -> Statement {
+    let statement = if benchmark.has_series() {
+        HIDE_IF_OUTDATED_IN_SERIES
+    } else {
+        HIDE_IF_OUTDATED
+    };
+    let sql = benchmark.sql(&fill_seen(benchmark, statement));
+    Statement::new(sql, &[id_type.oid(), pg_sys::BOOLOID])
 }
 
 /// Replaces `<seen>` in an INSERT of a withdrawal by a comma and the time of the last visible

@@ -2,10 +2,13 @@
 //! checked at the commit, so that a subscription that ends and is renewed in one transaction is no
 //! withdrawal, and so that 5,000 inserts for one person read the view once.
 //!
+//! Without a view, a deletion hides the person's block at once. Only the people whose rows are
+//! inserted after a deletion are collected then, because the transaction may be reloading a table.
+//!
 //! A transaction that reads or refreshes the benchmark checks them earlier. The commit then checks
 //! them again, because other sessions may have committed changes of the same people since.
 
-use super::recheck::{self, ChangedId, CheckTime};
+use super::recheck::{self, ChangedId, CheckTime, Deleted};
 use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::pg::limited::{self, MemoryGrowth};
 use crate::pg::transaction::deferred::{self, Stage};
@@ -21,6 +24,7 @@ struct Changes {
     /// The number of `ids` that a reader has checked, and the subtransaction that did it last.
     checked: usize,
     checked_by: SubTransactionId,
+    deleted: Option<Deleted>,
 }
 
 backend_state! {
@@ -76,6 +80,18 @@ pub fn add(withdrawn: Oid, changed: ChangedId) {
     deferred::at_commit(Stage::BenchmarkChecks, check_at_commit);
 }
 
+pub fn note_deletion(withdrawn: Oid, deleted: Deleted) {
+    CHANGES.with_borrow_mut(|all| {
+        let changes = all.entry(withdrawn).or_default();
+        changes.deleted = changes.deleted.max(Some(deleted));
+    });
+}
+
+/// Returns what this transaction has deleted from the tables of a benchmark without a view.
+pub fn deleted(withdrawn: Oid) -> Option<Deleted> {
+    CHANGES.with_borrow(|all| all.get(&withdrawn)?.deleted)
+}
+
 /// Hides the blocks of the people whom this transaction has withdrawn from the benchmark so far.
 pub fn check_before_reading(name: &BenchmarkName) {
     if !CHANGES.with_borrow(FxHashMap::is_empty)
@@ -107,7 +123,7 @@ fn check(withdrawn: Oid, time: CheckTime) {
         return;
     };
 
-    recheck::run(withdrawn, ids, time);
+    recheck::run(withdrawn, ids, time, deleted(withdrawn));
     let by = rollback::subtransaction();
     CHANGES.with_borrow_mut(|all| {
         all.entry(withdrawn)

@@ -1,6 +1,7 @@
 //! Reads a benchmark's view for the people whom a transaction has changed. A person who still
 //! consents, has a value and belongs to their block's group is queued for the next refresh. Anybody
-//! else gets a row in `<name>_withdrawn`, which hides their block.
+//! else gets a row in `<name>_withdrawn`, which hides their block. A benchmark without a view needs
+//! only [`Checker::retract_withdrawals`].
 //!
 //! A *block* is a fixed set of at least k people who are published and suppressed together. Its
 //! *label* is the dimension values that they share, with NULL for any value.
@@ -10,7 +11,7 @@ use crate::engines::benchmark::objects::name::{
     BenchmarkName, SOURCE, fill_placeholder, with_settings,
 };
 use crate::engines::benchmark::objects::person_id::{IdColumn, IdType, PersonId};
-use crate::engines::benchmark::over_view::failure;
+use crate::engines::benchmark::over_view::{PersonView, failure};
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::quote_ident;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
@@ -19,7 +20,7 @@ use crate::pg::query::{self, Record, Snapshot, Statement, Uncached, snapshot};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::advisory_lock::{self, LockTarget};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
-use crate::pg::transaction::{rewrite, table_lock};
+use crate::pg::transaction::{self, rewrite, table_lock};
 use pgrx::pg_sys::{self, Oid};
 use rustc_hash::FxBuildHasher;
 use std::cell::RefCell;
@@ -46,6 +47,20 @@ SELECT source.subject::<id>, source.dimensions, block.label FROM <consenting> AS
 WHERE source.subject = <wanted>";
 
 const HIDE: &str = "INSERT INTO <withdrawn> SELECT unnest($1), '{}'<seen>";
+
+const WRITERS: &str = "SELECT DISTINCT xmin::text::bigint FROM <withdrawn>";
+const RETRACT: &str = "
+WITH retracted AS (DELETE FROM <withdrawn> WHERE subject = ANY ($1) AND xmin::text::bigint = ANY ($2) RETURNING subject)
+SELECT DISTINCT subject FROM retracted";
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Deleted {
+    /// A consent, a group, or a person's only row. Inserting it again is like an update.
+    Row,
+    /// One of possibly several values of a person. A block may publish that value only if the
+    /// source has it again.
+    Value,
+}
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum CheckTime {
@@ -102,13 +117,22 @@ backend_state! {
 /// Checks the `changed` ids for the benchmark with the table `withdrawn`, unless the transaction has
 /// dropped it. An error in the view hides the whole benchmark. Its message could quote another
 /// person's value, so the writer gets no warning.
-pub fn run(withdrawn: Oid, mut changed: Vec<ChangedId>, time: CheckTime) {
+pub fn run(withdrawn: Oid, mut changed: Vec<ChangedId>, time: CheckTime, deleted: Option<Deleted>) {
     let cached = CHECKERS.with(|known| known.get(withdrawn, || Checker::new(withdrawn)));
     let Some(checker) = &**cached else {
         return;
     };
     changed.sort_unstable();
     changed.dedup();
+
+    if let Some(deleted) = deleted
+        && PersonView::of(&checker.name).is_none()
+    {
+        // After an error in the source, the withdrawals remain.
+        let retract = || checker.retract_withdrawals(&checker.people(changed), deleted);
+        let attempt = || drop(attempt_unless_locked(|| Snapshot::PerQuery.run(retract)));
+        return RoleSwitch::restricted(checker.owner).run(|| with_settings(attempt));
+    }
 
     let read = || {
         let people = on_latest_rows(|| checker.people(changed));
@@ -291,6 +315,29 @@ impl Checker {
 
         let mut is_described = is_described.into_iter();
         (people.iter().cloned()).partition(|_| is_described.next() == Some(true))
+    }
+
+    /// Deletes the withdrawals that this transaction has stored for the `people`, whose rows it has
+    /// inserted again, and decides anew whether to hide their blocks. No other session has seen
+    /// these withdrawals, so a block that returns reveals nothing.
+    fn retract_withdrawals(&self, people: &[PersonId], deleted: Deleted) {
+        let mut writers = self.name.rows(WRITERS, &[], |row| row.value::<i64>(1));
+        writers.retain(|writer| transaction::is_own((*writer as u32).into()));
+        let hide_if_outdated = hidden::hide_if_outdated(&self.name, self.id_type);
+
+        for part in people.chunks(IDS_PER_STATEMENT) {
+            let arguments = [self.id_type.array(Some(part)), writers.clone().into()];
+            let retracted = self
+                .name
+                .rows(RETRACT, &arguments, |row| self.id_type.read(row));
+            let retracted: Vec<_> = retracted.into_iter().flatten().collect();
+            for person in &retracted {
+                let is_deletion = deleted == Deleted::Value;
+                let arguments = [self.id_type.one(Some(person)), is_deletion.into()];
+                query::execute(&hide_if_outdated, &arguments);
+            }
+            queue::insert(self.queue, self.id_type, &retracted);
+        }
     }
 
     fn hide(&self, people: &[PersonId]) {
