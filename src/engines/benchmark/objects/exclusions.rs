@@ -12,12 +12,14 @@ pub struct Exclusions {
     pub tied: i64,
 }
 
-/// Counts the people with the same dimension values whose latest value is outside the range.
+/// Counts the people with the same dimension values whose latest value is unusable.
 #[derive(Deserialize)]
 pub struct OutsideRange {
     pub dimensions: Vec<Option<String>>,
+    /// Those whose latest value is outside the range.
     pub people: i64,
-    /// How many of them have no earlier value within the range, and so no row in `<name>_people`.
+    /// Those who have no row in `<name>_people`, because they are tied or have no earlier value
+    /// within the range.
     pub unlisted: i64,
 }
 

@@ -12,7 +12,8 @@ use crate::engines::benchmark::objects::person_id::PersonId;
 use crate::engines::benchmark::objects::{anonymous, layout, range};
 
 /// Queues those of the people $1 whose latest value is outside the range, and returns the JSON of
-/// `Exclusions::outside`, or NULL if there are none. A NULL $1 means everybody.
+/// `Exclusions::outside` for them and the tied people $2, or NULL if there are none. A NULL $1 means
+/// everybody. A person who is tied in one series can have a usable value in another.
 const OUTSIDE: &str = "
 WITH latest AS (
     SELECT DISTINCT ON (<key>) <key>, dimensions COLLATE \"C\", is_outside
@@ -20,8 +21,9 @@ WITH latest AS (
     ORDER BY <key>, observed_at DESC NULLS LAST, is_outside DESC, dimensions COLLATE \"C\"),
 queued AS (INSERT INTO <queue> SELECT DISTINCT subject FROM latest WHERE is_outside)
 SELECT jsonb_agg(counted ORDER BY dimensions) FROM (
-    SELECT latest.dimensions, count(*) AS people, count(*) - count(person.value) AS unlisted
-    FROM latest LEFT JOIN <people> AS person USING (<key>) WHERE is_outside GROUP BY 1) AS counted";
+    SELECT latest.dimensions, count(*) FILTER (WHERE is_outside) AS people, count(*) - count(person.value) AS unlisted
+    FROM latest LEFT JOIN <people> AS person USING (<key>)
+    WHERE is_outside OR subject = ANY ($2) AND person.value IS NULL GROUP BY 1) AS counted";
 
 const STORE: &str = "
 UPDATE <benchmark> SET exclusions = counted
@@ -32,12 +34,12 @@ WHERE exclusions IS DISTINCT FROM counted";
 /// outside the range, and `None` means all people. `<name>_people` must be up to date.
 pub fn store(blocks: &Blocks, candidates: Option<&[PersonId]>, tied: &[PersonId]) {
     let name = blocks.name;
-    let outside = count_outside(blocks, candidates);
+    let outside = count_unusable(blocks, candidates, tied);
     queue::insert(name.required("queue"), blocks.id_type, tied);
 
     // Adding the column blocks readers, so leave that to the update unless it is needed now.
     if !layout::is_current(name) {
-        if outside.is_none() && tied.is_empty() {
+        if outside.is_none() {
             return;
         }
         layout::migrate(name);
@@ -47,15 +49,26 @@ pub fn store(blocks: &Blocks, candidates: Option<&[PersonId]>, tied: &[PersonId]
     blocks.execute(STORE, &[outside.into(), (tied.len() as i64).into()]);
 }
 
-fn count_outside(blocks: &Blocks, candidates: Option<&[PersonId]>) -> Option<String> {
+fn count_unusable(
+    blocks: &Blocks,
+    mut candidates: Option<&[PersonId]>,
+    tied: &[PersonId],
+) -> Option<String> {
     let name = blocks.name;
-    if blocks.step.is_none() || candidates.is_some_and(<[_]>::is_empty) {
+    if blocks.step.is_none() {
+        // Without a range, nobody is outside it.
+        candidates = Some(&[]);
+    }
+    if tied.is_empty() && candidates.is_some_and(<[_]>::is_empty) {
         return None;
     }
 
     let source_id = name.source_id()?;
-    let fitting = candidates.map(|all| all.iter().filter(|id| source_id.fits(id)));
-    let arguments = [blocks.id_type.array(fitting)];
+    let fitting = candidates.map(|all| all.iter().chain(tied).filter(|id| source_id.fits(id)));
+    let arguments = [
+        blocks.id_type.array(fitting),
+        blocks.id_type.array(Some(tied)),
+    ];
     let statement = fill_placeholder(OUTSIDE, "list", &source_id.list_type());
     let statement = range::with_any_value(name, &anonymous::exclude(name, &statement));
 

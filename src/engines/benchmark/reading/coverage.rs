@@ -10,6 +10,7 @@ use super::sums::LabelTexts;
 use crate::engines::benchmark::arithmetic::distribution::{self, BucketedValue};
 use crate::engines::benchmark::arithmetic::labels::least_for_total;
 use crate::engines::benchmark::arithmetic::statistics::is_scale;
+use crate::engines::benchmark::objects::exclusions::Exclusions;
 use crate::engines::benchmark::objects::range;
 use crate::pg::catalog;
 use crate::pg::query::{self, Record};
@@ -59,6 +60,8 @@ pub type Coverage = (
 #[derive(Default)]
 struct CoveredGroup {
     people: i64,
+    /// The number of further people, who have no usable value.
+    unusable: i64,
     /// The number of the group's people who are in no visible block, including those in a cooldown.
     waiting: i64,
     /// The day on which k of the unpublished people are out of their cooldown. `None` if they
@@ -98,7 +101,7 @@ pub fn coverage(name: &str) -> Vec<Coverage> {
             };
 
             let [people, published] =
-                [group.people, published].map(|count| is_owner.then_some(count));
+                [group.people + group.unusable, published].map(|count| is_owner.then_some(count));
             Some((benchmark.object(&label), reason, back_on, people, published))
         });
         groups.collect()
@@ -130,6 +133,15 @@ fn groups(
     match benchmark.brackets() {
         Some(brackets) => brackets.for_each(PEOPLE_IN_BRACKETS, add),
         None => query::for_each(&benchmark.sql(PEOPLE), &[with_unanimous.into()], add),
+    }
+
+    for excluded in Exclusions::of(&benchmark.name)
+        .iter()
+        .flat_map(|all| &all.outside)
+    {
+        for group in benchmark.groups_of(&excluded.dimensions) {
+            groups.entry(group).or_default().unusable += excluded.unlisted;
+        }
     }
     groups
 }
