@@ -4,7 +4,7 @@
 use super::columns::Column;
 use super::{lookup, type_name};
 use crate::pg::query::{self, Snapshot};
-use crate::pg::trees::{constant, tree};
+use crate::pg::trees::{column_origin, constant, tree};
 use pgrx::pg_sys::Oid;
 
 const TREE: &str = "SELECT adbin::text FROM pg_attrdef WHERE (adrelid, adnum) = ($1, $2)";
@@ -76,6 +76,12 @@ pub fn inputs(table: Oid, column: &Column) -> Vec<String> {
     expression.map_or_else(Vec::new, |one| {
         lookup::column_names(table, &tree::stored_columns(&one))
     })
+}
+
+/// Returns the numbers of the columns by which a generated column only divides.
+pub fn divisors(table: Oid, column: &Column) -> Vec<i16> {
+    let expression = column.generated.and_then(|_| read(TREE, table, column));
+    expression.map_or_else(Vec::new, |one| column_origin::stored_divisors(&one))
 }
 
 /// Returns SQL for the value that the existing rows got in a new column. PostgreSQL forgets it when

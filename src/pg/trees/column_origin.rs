@@ -1,14 +1,36 @@
 //! Finds the columns of tables from which a view computes one of its columns.
 
 use super::nodes::{items, nth, with_query};
+use super::{divisors, tree};
 use crate::pg::catalog;
 use pgrx::pg_guard;
 use pgrx::pg_sys::{self, Node, NodeTag, Oid, Query, RTEKind, RangeTblEntry};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::c_void;
 
 /// A table's OID and the number of its column.
 pub type ColumnOrigin = (u32, i16);
+
+/// How an expression uses a column. Of several uses, the last in this order counts, so `hours` is a
+/// divisor in `CASE WHEN hours > 0 THEN pay / hours END`.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ColumnUse {
+    Condition,
+    Divisor,
+    #[default]
+    Operand,
+}
+
+impl ColumnUse {
+    /// Returns the use of `b` in `a / b`, if the quotient has this use.
+    pub fn of_divisor(self) -> ColumnUse {
+        match self {
+            ColumnUse::Condition => ColumnUse::Condition,
+            ColumnUse::Divisor => ColumnUse::Operand,
+            ColumnUse::Operand => ColumnUse::Divisor,
+        }
+    }
+}
 
 #[derive(Default)]
 struct OriginSearch {
@@ -16,7 +38,9 @@ struct OriginSearch {
     queries: Vec<*mut Query>,
     /// The stack of views that are being searched. It ends the recursion if views read each other.
     views: Vec<Oid>,
-    found: BTreeSet<ColumnOrigin>,
+    /// The use of the expression that is being searched.
+    current_use: ColumnUse,
+    found: BTreeMap<ColumnOrigin, ColumnUse>,
     /// The innermost columns of views that are computed from no column, as `count(*)` is.
     computed: BTreeSet<ColumnOrigin>,
     /// How often a column was added to `found` or `computed`, including repetitions.
@@ -28,26 +52,54 @@ struct OriginSearch {
 pub fn of(relation: Oid, column: i16) -> BTreeSet<ColumnOrigin> {
     let mut search = OriginSearch::default();
     search.relation(relation, column);
-    search.found
+    search.found.into_keys().collect()
 }
 
 /// Like [`of`], but if a view under `view` computes a column from no other column, as with
 /// `count(*)`, that column of the view counts as an origin too.
-pub fn with_computed(view: Oid, column: i16) -> BTreeSet<ColumnOrigin> {
+pub fn with_computed(view: Oid, column: i16) -> BTreeMap<ColumnOrigin, ColumnUse> {
     let mut search = OriginSearch::default();
     search.relation(view, column);
     search.computed.remove(&(view.to_u32(), column));
-    &search.found | &search.computed
+    let computed = search.computed.into_iter();
+    search
+        .found
+        .extend(computed.map(|origin| (origin, ColumnUse::Operand)));
+    search.found
+}
+
+/// Returns the numbers of the columns that are divisors in a `pg_node_tree` over one table, such as
+/// the expression of a generated column.
+pub fn stored_divisors(stored: &str) -> Vec<i16> {
+    let mut search = OriginSearch::default();
+    // SAFETY: PostgreSQL wrote the tree of an analyzed expression, which has no subquery.
+    unsafe { search.used_as(ColumnUse::Operand, tree::read(stored)) };
+    search.found.retain(|_, found| *found == ColumnUse::Divisor);
+    search.found.into_keys().map(|(_, number)| number).collect()
 }
 
 impl OriginSearch {
+    fn add(&mut self, origin: ColumnOrigin) {
+        let known = self.found.entry(origin).or_insert(self.current_use);
+        *known = self.current_use.max(*known);
+        self.additions += 1;
+    }
+
+    /// # Safety
+    /// `node` is an expression of the search's innermost query, or of a table if there is none.
+    unsafe fn used_as(&mut self, inner_use: ColumnUse, node: *mut Node) {
+        let outer_use = std::mem::replace(&mut self.current_use, inner_use);
+        // SAFETY: `visit` has the same requirement.
+        unsafe { visit(node, std::ptr::from_mut(self).cast()) };
+        self.current_use = outer_use;
+    }
+
     fn relation(&mut self, oid: Oid, column: i16) {
         let Some(relation) = catalog::try_open(oid, pg_sys::AccessShareLock as _) else {
             return;
         };
         if !relation.is_view() {
-            self.found.insert((oid.to_u32(), column));
-            self.additions += 1;
+            self.add((oid.to_u32(), column));
         } else if !self.views.contains(&oid) {
             let additions = self.additions;
             self.views.push(oid);
@@ -87,6 +139,9 @@ impl OriginSearch {
     /// # Safety
     /// `var` belongs to the innermost query of the search.
     unsafe fn variable(&mut self, var: &pg_sys::Var) -> Option<()> {
+        if self.queries.is_empty() {
+            self.add((0, var.varattno));
+        }
         let level = self
             .queries
             .len()
@@ -138,10 +193,28 @@ unsafe fn visit(node: *mut Node, context: *mut c_void) -> bool {
     // innermost query.
     unsafe {
         pg_sys::check_stack_depth();
+        if let Some(arguments) = divisors::arguments_of_division(node)
+            && let (Some(dividend), Some(divisor)) = (nth(arguments, 0), nth(arguments, 1))
+        {
+            let search = &mut *context.cast::<OriginSearch>();
+            search.used_as(search.current_use, dividend);
+            search.used_as(search.current_use.of_divisor(), divisor);
+            return false;
+        }
+
         match node.as_ref().map(|node| node.type_) {
             None => (),
             Some(NodeTag::T_Var) => {
                 (*context.cast::<OriginSearch>()).variable(&*node.cast());
+            }
+            Some(NodeTag::T_CaseExpr) if (*node.cast::<pg_sys::CaseExpr>()).arg.is_null() => {
+                let search = &mut *context.cast::<OriginSearch>();
+                let case = &*node.cast::<pg_sys::CaseExpr>();
+                for branch in items::<pg_sys::CaseWhen>(case.args) {
+                    search.used_as(ColumnUse::Condition, branch.expr.cast());
+                    search.used_as(search.current_use, branch.result.cast());
+                }
+                search.used_as(search.current_use, case.defresult.cast());
             }
             Some(NodeTag::T_SubLink) => {
                 let search = &mut *context.cast::<OriginSearch>();

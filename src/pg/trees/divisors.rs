@@ -55,7 +55,7 @@ unsafe extern "C-unwind" fn walker(node: *mut Node, context: *mut c_void) -> boo
 
 /// # Safety
 /// `node` is NULL or a node of an analyzed expression.
-unsafe fn arguments_of_division(node: *mut Node) -> Option<*mut pg_sys::List> {
+pub(super) unsafe fn arguments_of_division(node: *mut Node) -> Option<*mut pg_sys::List> {
     // SAFETY: the tag of a node tells its struct. The lookups return a NUL-terminated name or NULL.
     unsafe {
         let (object, name, arguments) = if is_a(node, NodeTag::T_OpExpr) {

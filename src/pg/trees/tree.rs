@@ -44,7 +44,7 @@ pub fn is_volatile(tree: &str) -> bool {
     unsafe { pg_sys::contain_volatile_functions(read(tree)) }
 }
 
-unsafe fn read(tree: &str) -> *mut Node {
+pub(super) unsafe fn read(tree: &str) -> *mut Node {
     // SAFETY: the text is NUL-terminated.
     unsafe { pg_sys::stringToNode(utf8::to_server(tree)).cast() }
 }

@@ -18,6 +18,6 @@ pub mod failure;
 pub mod logged_rows;
 mod person_view;
 pub mod plan;
-mod ties;
+pub mod ties;
 
 pub use person_view::PersonView;

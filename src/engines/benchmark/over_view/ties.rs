@@ -13,7 +13,7 @@
 use crate::attachment::table::Table;
 use crate::pg::catalog::{columns, constraints, lookup};
 use crate::pg::trees::view_query::{
-    Join, Relation, RelationColumn, RelationId, RowLimit, Select, Term, ViewQuery,
+    Join, Relation, RelationColumn, RelationId, RowLimit, Select, Term, ViewQuery, reader,
 };
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet};
@@ -321,6 +321,22 @@ impl<'a> Ties<'a> {
         let number = tied.first()?.0;
         (is_grouped && !has_person).then_some(RelationColumn { relation, number })
     }
+}
+
+/// Returns the tables of a view that have a tied column in at least one of their uses.
+pub fn tied_tables(view: Oid, subject: i16) -> Vec<Oid> {
+    let query = reader::read(view);
+    let ties = Ties::of(&query, subject, None);
+    let tied = |(id, relation): (RelationId, &Relation)| match relation {
+        Relation::Table(table) if !ties.of_relation(id).is_empty() => Some(*table),
+        _ => None,
+    };
+    query
+        .relations
+        .iter()
+        .enumerate()
+        .filter_map(tied)
+        .collect()
 }
 
 fn first_output(query: RelationId) -> RelationColumn {

@@ -5,9 +5,10 @@ use crate::attachment::{finding::Finding, fix::Fix, guard, table::Table};
 use crate::engines::benchmark::brackets::existing;
 use crate::engines::benchmark::objects::name::{BenchmarkName, SOURCE};
 use crate::engines::benchmark::objects::triggers;
+use crate::engines::benchmark::over_view::ties;
 use crate::error;
 use crate::pg::catalog::{self, columns, defaults, lookup, types::PgType};
-use crate::pg::trees::column_origin::{self, ColumnOrigin};
+use crate::pg::trees::column_origin::{self, ColumnOrigin, ColumnUse};
 use pgrx::pg_sys::{JSONBOID, JSONOID, Oid};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,6 +19,10 @@ pub struct ValueColumns {
     /// Those that have a numeric type. The others are often conditions, as `is_active` is in
     /// `CASE WHEN is_active THEN salary END`.
     pub numbers: BTreeSet<ColumnOrigin>,
+    /// The divisors, such as `hours` in `pay / hours`, and the columns of tables that describe no
+    /// person, such as an exchange rate. Two values may share them. Empty if the value has no other
+    /// column.
+    pub auxiliary: BTreeSet<ColumnOrigin>,
 }
 
 impl ValueColumns {
@@ -37,8 +42,12 @@ impl ValueColumns {
     /// skipped, because one JSON column usually contains the answers to several questions. The
     /// column of a partition counts as that of its partitioned table.
     fn of(view: Oid, number: i16) -> ValueColumns {
+        let origins = column_origin::with_computed(view, number);
+        let untied = untied_tables(view, origins.keys().map(|(table, _)| *table).collect());
         let mut found = ValueColumns::default();
-        for (table, number) in column_origin::with_computed(view, number) {
+        let mut uses = BTreeMap::new();
+        for ((table, number), column_use) in origins {
+            let is_untied = untied.contains(&table);
             let name = lookup::column_name(table.into(), number);
             let table = lookup::ancestors(table.into())
                 .pop()
@@ -52,12 +61,31 @@ impl ValueColumns {
             let inputs = all.iter().filter(|one| {
                 inputs.contains(&one.name) && ![JSONOID, JSONBOID].contains(&one.type_oid)
             });
+            let divisors = defaults::divisors(table, column);
             for one in inputs.chain([column]) {
-                found.all.insert((table.to_u32(), one.number));
+                let origin = (table.to_u32(), one.number);
+                found.all.insert(origin);
                 if PgType::of(one.type_oid).category == b'N' {
-                    found.numbers.insert((table.to_u32(), one.number));
+                    found.numbers.insert(origin);
+                }
+
+                let own_use = if divisors.contains(&one.number) {
+                    column_use.of_divisor()
+                } else {
+                    column_use
+                };
+                let known = uses.entry(origin).or_insert(own_use);
+                *known = own_use.max(*known);
+                if is_untied || *known == ColumnUse::Divisor {
+                    found.auxiliary.insert(origin);
+                } else {
+                    found.auxiliary.remove(&origin);
                 }
             }
+        }
+
+        if found.auxiliary == found.all {
+            found.auxiliary.clear();
         }
         found
     }
@@ -66,10 +94,31 @@ impl ValueColumns {
         self.all.iter().map(|(table, _)| (*table).into()).collect()
     }
 
-    /// Checks whether both share a numeric column, or one has all columns of the other.
+    /// Checks whether both share a numeric column that is not auxiliary in both, or one has all
+    /// columns of the other.
     fn overlaps(&self, other: &ValueColumns) -> bool {
         let contains = self.all.is_subset(&other.all) || other.all.is_subset(&self.all);
-        !self.numbers.is_disjoint(&other.numbers) || contains && !self.all.is_disjoint(&other.all)
+        let shared = &self.numbers & &other.numbers;
+        !shared.is_subset(&(&self.auxiliary & &other.auxiliary))
+            || contains && !self.all.is_disjoint(&other.all)
+    }
+}
+
+/// Returns those of the `tables` of a source's value that its query does not join to the person.
+/// Returns none if that is true of all, because the person's data is then joined in a way that
+/// [`ties`] does not follow, such as through a cast.
+fn untied_tables(source: Oid, tables: BTreeSet<u32>) -> BTreeSet<u32> {
+    let Some(subject) = lookup::column_number(source, "subject").filter(|_| tables.len() > 1)
+    else {
+        return BTreeSet::new();
+    };
+    let tied = ties::tied_tables(source, subject);
+    let mut untied = tables.clone();
+    untied.retain(|table| !lookup::is_view((*table).into()) && !tied.contains(&(*table).into()));
+    if untied == tables {
+        BTreeSet::new()
+    } else {
+        untied
     }
 }
 

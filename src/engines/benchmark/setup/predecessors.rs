@@ -51,6 +51,9 @@ struct Publication {
     column: i16,
     /// The end of the last cooldown, in seconds since 1970.
     until: f64,
+    /// The column was one of [`ValueColumns::auxiliary`].
+    #[serde(default)]
+    is_auxiliary: bool,
 }
 
 /// The recent publications of the columns that a new benchmark reads.
@@ -115,32 +118,43 @@ pub fn remember_before_drop(command: &DdlCommand) {
 /// triggers may have been published. Skips the tables that are `dropped` together with it.
 pub fn remember_dropped(name: &BenchmarkName, dropped: &[Oid]) {
     name.owner_switch().run(|| {
-        let mut columns = match ValueColumns::of_benchmark(name) {
-            Some(columns) => significant(&columns).clone(),
+        let value = ValueColumns::of_benchmark(name);
+        let mut columns = match &value {
+            Some(value) => significant(value).clone(),
             None => {
                 let tables = triggers::tables(name).into_iter();
                 tables.map(|table| (table.to_u32(), ANY_COLUMN)).collect()
             }
         };
         columns.retain(|(table, _)| !dropped.contains(&(*table).into()));
-        remember(name, &columns, String::new());
+        remember(name, &columns, &value.unwrap_or_default(), String::new());
     });
 }
 
 /// Runs when the value of a benchmark is computed from the `current` columns instead of `former`.
 pub fn remember_replaced(name: &BenchmarkName, former: &ValueColumns, current: &ValueColumns) {
-    remember(name, &(significant(former) - &current.all), name.view());
+    remember(
+        name,
+        &(significant(former) - &current.all),
+        former,
+        name.view(),
+    );
 }
 
 fn significant(columns: &ValueColumns) -> &BTreeSet<ColumnOrigin> {
-    if columns.numbers.is_empty() {
+    if columns.numbers.is_subset(&columns.auxiliary) {
         &columns.all
     } else {
         &columns.numbers
     }
 }
 
-fn remember(name: &BenchmarkName, columns: &BTreeSet<ColumnOrigin>, partner: String) {
+fn remember(
+    name: &BenchmarkName,
+    columns: &BTreeSet<ColumnOrigin>,
+    value: &ValueColumns,
+    partner: String,
+) {
     if columns.is_empty() || name.tables().count() < TABLES.len() {
         return;
     }
@@ -151,7 +165,7 @@ fn remember(name: &BenchmarkName, columns: &BTreeSet<ColumnOrigin>, partner: Str
     };
 
     let stored = current();
-    for (table, column) in columns {
+    for origin @ (table, column) in columns {
         // A role that may only read a table must not be able to delay its owner's benchmarks.
         let Some(table) = Table::of((*table).into()).filter(Table::is_owned_by_caller) else {
             continue;
@@ -162,14 +176,17 @@ fn remember(name: &BenchmarkName, columns: &BTreeSet<ColumnOrigin>, partner: Str
             table: table.name.to_string(),
             partner: partner.clone(),
         };
-        let lasts_longer = stored
-            .iter()
-            .any(|(rule, one)| rule.key == key && one.until > until);
-        if !table.is_temporary() && !lasts_longer {
-            let column = *column;
-            key.store_without_trigger(
-                &serde_json::json!(Publication { column, until }).to_string(),
-            );
+        let mut publication = Publication {
+            column: *column,
+            until,
+            is_auxiliary: value.auxiliary.contains(origin),
+        };
+        if let Some((_, earlier)) = stored.iter().find(|(rule, _)| rule.key == key) {
+            publication.until = until.max(earlier.until);
+            publication.is_auxiliary &= earlier.is_auxiliary;
+        }
+        if !table.is_temporary() {
+            key.store_without_trigger(&serde_json::json!(publication).to_string());
         }
     }
 }
@@ -193,7 +210,9 @@ pub fn find(
     rules.retain(|(rule, publication)| {
         let is_own = former.is_some() && rule.key.partner == name.view();
         let is_gained = gained.iter().any(|(column, number, table)| {
+            let is_auxiliary = columns.auxiliary.contains(&(table.oid.to_u32(), *number));
             is_about(rule, table)
+                && !(is_auxiliary && publication.is_auxiliary)
                 && (rule.key.name == *column || [ANY_COLUMN, *number].contains(&publication.column))
         });
         is_gained && !is_own
