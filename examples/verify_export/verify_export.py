@@ -34,6 +34,9 @@ LANE = re.compile(r"~lane ([1-9]|[1-5][0-9]|6[0-4]) of (.*)", re.DOTALL)
 ID = "[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}"
 # A string that is an id, and no key of an object.
 ID_VALUE = re.compile(r'(?<!\\)"(%s)"(?!\s*:)' % ID)
+# What COPY makes of a line: in CSV, of a header, of an escaped quote, and of a line break.
+COPIED = re.compile(r'^"\{""|^(export_audit|audit_checkpoint)\w*$|(?<!\\)\\\\"|\}\\n')
+COPY_CAUSE = "the file seems to have been saved with COPY or as CSV, which changes its text; save it again with psql -XAtc"
 
 
 def sha256(*parts):
@@ -256,20 +259,28 @@ def checked(line, fields, what):
 
 
 def read_lines(path, take):
-    """Passes each JSON line of a file in UTF-8 or UTF-16 to take. An error names the file and the line."""
-    place, count = path, 0
+    """Passes each JSON line of a file in UTF-8 or UTF-16 to take. An error names the file and the line.
+
+    Returns whether the file has backslashes and all are doubled, as COPY does even where the JSON stays valid.
+    """
+    place, count, doubled = path, 0, set()
     try:
         with sys.stdin.buffer if path == "-" else open(path, "rb") as file:
+            if file.peek(6).startswith(b"PGCOPY"):
+                raise Malformed(COPY_CAUSE)
             encoding = json.detect_encoding(file.peek(4)[:4])
             for number, line in enumerate(io.TextIOWrapper(file, encoding), 1):
                 place, text = "%s, line %d" % (path, number), line.lstrip("\ufeff").strip()
                 if text:
                     take(json.loads(text))
                     count += 1
+                if "\\" in text:
+                    doubled.add("\\" not in text.replace("\\\\", ""))
     except UnicodeError as error:
         raise Unreadable("%s: the file is neither in UTF-8 nor in UTF-16" % path) from error
     except json.JSONDecodeError as error:
-        raise Unreadable("%s: invalid JSON in column %d" % (place, error.colno)) from error
+        cause = "; " + COPY_CAUSE if COPIED.search(error.doc) else ""
+        raise Unreadable("%s: invalid JSON in column %d%s" % (place, error.colno, cause)) from error
     except Malformed as error:
         raise Unreadable("%s: %s" % (place, error)) from error
     except RecursionError as error:
@@ -280,6 +291,7 @@ def read_lines(path, take):
         raise Unreadable("%s: the file cannot be read (%s)" % (place, error.strerror)) from error
     if not count:
         raise Unreadable("%s: the file is empty" % path)
+    return doubled == {True}
 
 
 class Checkpoint:
@@ -713,7 +725,7 @@ def main():
     try:
         if options.checkpoint is not None:
             read_lines(options.checkpoint, verifier.checkpoint.take)
-        read_lines(options.export, verifier.take)
+        may_be_copied = read_lines(options.export, verifier.take)
     except Unreadable as error:
         print(error, file=sys.stderr)
         return 2
@@ -722,6 +734,8 @@ def main():
         print("\t".join("" if part is None else printable(part) for part in fault))
     sys.stdout.flush()
     print("\n".join(map(printable, verifier.summary())), file=sys.stderr)
+    if verifier.faults and may_be_copied:
+        print("every backslash of the export is doubled; if COPY has saved it, save it again with psql -XAtc", file=sys.stderr)
     return 1 if verifier.faults else 0
 
 
