@@ -16,10 +16,12 @@ SELECT test.equal(count(*), 40, 'teams with two or three times yes') FROM figure
 
 BEGIN;
 SELECT arrive(first + 5, world, first::text) FROM teams;
+SAVEPOINT answered;
 CALL refresh('31 days');
 SELECT test.equal((TABLE told), 0, 'a sixth person answers');
+ROLLBACK TO answered;
 UPDATE figures_people SET tried = NULL;
-CALL refresh();
+CALL refresh('31 days');
 SELECT test.equal((TABLE told), 10, 'the reader wins if a failed deal is repeated');
 ROLLBACK;
 

@@ -18,9 +18,12 @@
 //!   doubles the number of people. It computes the depths and fills the wider labels: the deepest
 //!   first, and at equal depth the group with the smallest published share first.
 //! - A group of one dimension without a block can get one at any refresh. If the group has 2 × k
-//!   people, that block may use people who deserve more depth. With three dimensions or more, the
-//!   monthly regrouping allows this for smaller groups too. No other wider block uses such people.
+//!   people, that block may use people who deserve more depth.
+//! - Other people wait for the depth that they deserve, but only as many as the total can lack.
+//!   The first refresh of each day gives the rest the deepest labels that k of them share. Doing
+//!   that at every refresh would spend the first batches of an import on wide labels.
 
+use super::margin;
 use rustc_hash::FxHashMap;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
@@ -36,6 +39,18 @@ pub type Label = [u32; MOST_DIMENSIONS];
 /// may suppress over half of the published people of the total, or of a group of one dimension,
 /// only if those who stay published still make a large group.
 const LARGE_GROUP_FACTOR: i64 = 10;
+
+/// From this many people on, the total takes precedence over narrow groups. A smaller community
+/// would put nearly everybody into wide blocks, and need many months to regroup them.
+const LEAST_FOR_COMPLETE_TOTAL: i64 = 140;
+/// The percentage of all people that the total should include. The default `min_coverage` is 75.
+const COVERED_PERCENT: i64 = 78;
+/// The percentage of all people who may be missing although their combination has no block. With
+/// values that vary as salaries do, the margin of error hides the total at about 16.
+const WITHOUT_BLOCK_PERCENT: i64 = 11;
+/// The percentage of all people whose blocks one regrouping may suppress. They are missing from the
+/// total during their cooldown, so this must stay below [`WITHOUT_BLOCK_PERCENT`].
+const REGROUPED_PERCENT: i64 = 8;
 
 /// Returns how many people a benchmark needs before leftover people get blocks of depth 0, which
 /// count only in the total. A small community saves its people for the groups that they will fill
@@ -70,12 +85,22 @@ pub struct Census {
     /// The depth that each combination deserved at the last monthly regrouping.
     depths: FxHashMap<Label, usize>,
     groups: FxHashMap<Label, LabelGroup>,
+    /// The total's [`margin::without_block`].
+    without_block: i64,
 }
 
 #[derive(Clone, Copy, Default)]
 struct LabelGroup {
     people: i64,
     published: i64,
+}
+
+/// The kind of refresh, which decides the wider labels that it fills.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Occasion {
+    Ordinary,
+    FirstOfDay,
+    Monthly,
 }
 
 /// One round of assigning waiting people. It selects the labels to fill, and who may enter them.
@@ -86,9 +111,11 @@ enum Pass {
     /// Gives a first block to each group of one dimension, such as Oslo, that has none. Uses only
     /// people who deserve depth 1 or 0.
     FirstBlocks,
-    /// Gives a first block to each group of one dimension that has none and has at least this many
-    /// people. Also uses people who deserve a greater depth.
-    FirstBlocksFromAny(i64),
+    /// Gives a first block to each group of one dimension that has none and has 2 × k people. Also
+    /// uses people who deserve a greater depth.
+    FirstBlocksFromAny,
+    /// Fills the labels of this depth with any waiting people, until the total has enough.
+    ForTotal(usize),
 }
 
 fn depth(label: Label) -> usize {
@@ -125,7 +152,15 @@ impl Census {
             self.combinations.insert(label, people);
             self.depths.insert(label, stored_depth);
         }
+        self.without_block +=
+            margin::without_block(people, published, depth(label) < self.dimensions);
         self.count(label, people, published);
+    }
+
+    /// Counts the members of new blocks with a wider label, or of suppressed ones if negative.
+    fn count_wider(&mut self, label: Label, members: i64) {
+        self.without_block -= members;
+        self.count(label, 0, members);
     }
 
     fn count(&mut self, label: Label, people: i64, published: i64) {
@@ -138,6 +173,18 @@ impl Census {
 
     fn group(&self, label: Label) -> LabelGroup {
         self.groups.get(&label).copied().unwrap_or_default()
+    }
+
+    /// Returns how many more people must be published so that readers see the total.
+    fn missing_from_total(&self) -> i64 {
+        let LabelGroup { people, published } = self.group(Label::default());
+        let for_coverage = people * COVERED_PERCENT / 100 - published;
+        let for_margin = self.without_block - people * WITHOUT_BLOCK_PERCENT / 100;
+        for_coverage.max(for_margin)
+    }
+
+    fn needs_complete_total(&self) -> bool {
+        self.group(Label::default()).people >= LEAST_FOR_COMPLETE_TOTAL
     }
 
     /// Computes the depth that each combination deserves, and returns those that differ from the
@@ -172,14 +219,18 @@ impl Census {
         }
     }
 
-    /// Chooses which `blocks` to suppress so that their members can enter deeper ones. Each is
-    /// given as its id, label and size. The total and each group of one dimension keep at least
-    /// half of their published people, or 10 × k if that is less.
-    pub fn choose_suppressed<T>(
-        &mut self,
-        blocks: impl Iterator<Item = (T, Label, i64)>,
-    ) -> Vec<T> {
+    /// Chooses which `blocks` to suppress so that their members can enter deeper ones, the
+    /// widest first. Each is given as its id, label and size. The total and each group of one
+    /// dimension keep at least half of their published people, or 10 × k if that is less.
+    pub fn choose_suppressed<T>(&mut self, mut blocks: Vec<(T, Label, i64)>) -> Vec<T> {
+        blocks.sort_by_key(|(_, label, _)| depth(*label));
         let before = self.groups.clone();
+        let mut allowance = i64::MAX;
+        if self.needs_complete_total() {
+            let people = self.group(Label::default()).people;
+            allowance = self.k.max(people * REGROUPED_PERCENT / 100);
+        }
+
         let mut suppressed = Vec::new();
         for (block, label, members) in blocks {
             let is_spare = groups_of(label).filter(|one| depth(*one) <= 1).all(|one| {
@@ -187,8 +238,9 @@ impl Census {
                 let had = before.get(&one).map_or(0, |group| group.published);
                 2 * left >= had || left >= LARGE_GROUP_FACTOR * self.k
             });
-            if is_spare {
-                self.count(label, 0, -members);
+            if is_spare && allowance >= self.k {
+                allowance -= members;
+                self.count_wider(label, -members);
                 suppressed.push(block);
             }
         }
@@ -201,35 +253,36 @@ impl Census {
     pub fn assign(
         &mut self,
         people: &mut [Waiting],
-        is_monthly: bool,
+        occasion: Occasion,
         mut form: impl FnMut(Label, &[usize]) -> bool,
     ) {
-        for pass in self.passes(is_monthly) {
+        for pass in self.passes(occasion) {
             for (label, indexes) in self.people_by_label(people, pass) {
                 let is_assigned = form(label, &indexes);
                 for one in &indexes {
                     people[*one].is_assigned = is_assigned;
                     people[*one].is_fresh = false;
                 }
-                self.count(label, 0, if is_assigned { indexes.len() as i64 } else { 0 });
+                self.count_wider(label, if is_assigned { indexes.len() as i64 } else { 0 });
             }
         }
     }
 
-    fn passes(&self, is_monthly: bool) -> Vec<Pass> {
+    fn passes(&self, occasion: Occasion) -> Vec<Pass> {
+        let is_monthly = occasion == Occasion::Monthly;
         let mut passes = Vec::new();
-        if is_monthly && self.dimensions > 2 {
-            passes.push(Pass::FirstBlocksFromAny(0));
-        }
         if is_monthly {
             passes.extend((1..self.dimensions).rev().map(Pass::Deserved))
         } else {
             passes.push(Pass::FirstBlocks)
         }
-        passes.push(Pass::FirstBlocksFromAny(2 * self.k));
+        passes.push(Pass::FirstBlocksFromAny);
         let people = self.group(Label::default()).people;
         if is_monthly && people >= least_for_total(self.k, self.has_series) {
             passes.push(Pass::Deserved(0));
+        }
+        if occasion != Occasion::Ordinary && self.needs_complete_total() {
+            passes.extend((0..self.dimensions).rev().map(Pass::ForTotal));
         }
         passes
     }
@@ -237,15 +290,22 @@ impl Census {
     /// Returns the indexes of the `people` whom `pass` gives to each label. Hands k fresh people at
     /// a time to the label whose group has the smallest share of its people published.
     fn people_by_label(&self, people: &[Waiting], pass: Pass) -> BTreeMap<Label, Vec<usize>> {
-        let (level, takes_all) = match pass {
-            Pass::Deserved(level) => (level, true),
-            _ => (1, false),
+        let (level, mut wanted) = match pass {
+            Pass::Deserved(level) => (level, i64::MAX),
+            Pass::FirstBlocks | Pass::FirstBlocksFromAny => (1, i64::MAX),
+            Pass::ForTotal(level) => (level, self.missing_from_total()),
         };
+        let takes_all = matches!(pass, Pass::Deserved(_) | Pass::ForTotal(_));
         let deserves_no_more = |person: &Waiting| self.deserved(person.combination) <= level;
         let is_open = |person: &Waiting, group: LabelGroup| match pass {
             Pass::Deserved(_) => deserves_no_more(person),
             Pass::FirstBlocks => group.published == 0 && deserves_no_more(person),
-            Pass::FirstBlocksFromAny(least) => group.published == 0 && group.people >= least,
+            Pass::FirstBlocksFromAny => group.published == 0 && group.people >= 2 * self.k,
+            // With few dimensions, a combination of 2 × k people soon has k waiting people again.
+            Pass::ForTotal(_) => {
+                self.dimensions > 2
+                    || self.combinations.get(&person.combination) < Some(&(2 * self.k))
+            }
         };
 
         let waiting = || {
@@ -254,6 +314,11 @@ impl Census {
                 .enumerate()
                 .filter(|(_, one)| !one.is_assigned)
         };
+        // If too many people are in a cooldown, wide blocks cannot bring the total back.
+        if matches!(pass, Pass::ForTotal(_)) && !(1..=waiting().count() as i64).contains(&wanted) {
+            return BTreeMap::new();
+        }
+
         let mut candidates: FxHashMap<Label, Vec<usize>> = FxHashMap::default();
         for (index, person) in waiting().filter(|(_, one)| one.is_fresh) {
             for label in groups_at(person.combination, level) {
@@ -274,7 +339,9 @@ impl Census {
 
         let mut people_by_label: BTreeMap<Label, Vec<usize>> = BTreeMap::new();
         let mut is_taken = vec![false; people.len()];
-        while let Some(Reverse((_, label))) = turns.pop() {
+        while wanted > 0
+            && let Some(Reverse((_, label))) = turns.pop()
+        {
             let left = candidates.entry(label).or_default();
             let free = std::iter::from_fn(|| left.pop()).filter(|one| !is_taken[*one]);
             let members: Vec<_> = free.take(self.k as usize).collect();
@@ -284,6 +351,7 @@ impl Census {
                 }
                 let indexes = people_by_label.entry(label).or_default();
                 indexes.extend(members);
+                wanted -= self.k;
                 if takes_all {
                     turns.push(turn(label, indexes.len()));
                 }
@@ -329,7 +397,7 @@ mod tests {
             census.add([1, 0, 0, 0], 0, 5 * blocks, 0);
             let all = (0..blocks).map(|block| (block, [1, 0, 0, 0], 5));
             assert_eq!(
-                census.choose_suppressed(all).len(),
+                census.choose_suppressed(all.collect()).len(),
                 suppressed,
                 "of {blocks}"
             );

@@ -31,6 +31,19 @@ pub struct Omissions {
     pub outside_range: i64,
 }
 
+/// Returns a label's part of [`Omissions::without_block`]. `people` have the label as their
+/// combination, and `published` people are in its blocks. The members of a wider label's blocks
+/// have combinations of their own, where they count as without a block.
+pub fn without_block(people: i64, published: i64, is_wider: bool) -> i64 {
+    if published <= 0 {
+        people
+    } else if is_wider {
+        (people - published).min(0)
+    } else {
+        0
+    }
+}
+
 /// Returns the accepted difference from `average`: its share `max_error`, or five rounding steps if
 /// that is more.
 pub fn tolerance(average: f64, max_error: f64, step: Option<f64>) -> f64 {

@@ -7,6 +7,7 @@
 //! such as a survey question, has separate statistics.
 
 use super::brackets_switch;
+use crate::engines::benchmark::arithmetic::labels::Occasion;
 use crate::engines::benchmark::brackets;
 use crate::engines::benchmark::changes::{hidden, pending, queue};
 use crate::engines::benchmark::objects::anonymous;
@@ -44,6 +45,7 @@ struct Refresh<'a> {
     /// This refresh does the monthly regrouping in every series, because it is due or was never
     /// scheduled.
     is_monthly: bool,
+    is_new_day: bool,
 }
 
 /// What the triggers have written to `<name>_queue` and `<name>_withdrawn` since the last refresh.
@@ -127,6 +129,7 @@ impl Refresh<'_> {
             is_k_raised,
             is_everybody_in_cooldown,
             is_monthly: is_first || is_due == Some(true),
+            is_new_day,
         })
     }
 
@@ -158,8 +161,16 @@ impl Refresh<'_> {
         }
 
         let has_monthly = self.is_monthly || !doubled.is_empty();
-        let is_monthly = |series: &Series| self.is_monthly || doubled.contains(series);
-        let has_unfit = waiting::assign(blocks, self.dimensions, has_monthly, is_monthly);
+        let occasion = |series: &Series| {
+            if self.is_monthly || doubled.contains(series) {
+                Occasion::Monthly
+            } else if self.is_new_day {
+                Occasion::FirstOfDay
+            } else {
+                Occasion::Ordinary
+            }
+        };
+        let has_unfit = waiting::assign(blocks, self.dimensions, has_monthly, occasion);
         if has_unfit {
             renewal::free_members_for_unfit(blocks);
         }

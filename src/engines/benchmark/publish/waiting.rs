@@ -11,7 +11,7 @@
 use super::assignment::{BlockAssigner, Candidate, array};
 use super::blocks::{Blocks, Series};
 use crate::engines::benchmark::arithmetic::distribution::{self, BucketedValue};
-use crate::engines::benchmark::arithmetic::labels::{Census, Label, Waiting};
+use crate::engines::benchmark::arithmetic::labels::{Census, Label, Occasion, Waiting};
 use crate::engines::benchmark::objects::name::collect_rows;
 use crate::pg::query::Record;
 use rustc_hash::FxHashMap;
@@ -55,14 +55,14 @@ struct WaitingPeople {
     combinations: Vec<Label>,
 }
 
-/// Assigns the waiting people of all series. `is_monthly` says which series have their monthly
-/// regrouping now, and `has_monthly` whether any has. Returns true if people are still waiting
-/// because blocks of their values would not be safe to publish.
+/// Assigns the waiting people of all series. `has_monthly` says whether any of them has its monthly
+/// regrouping now. Returns true if people are still waiting because blocks of their values would
+/// not be safe to publish.
 pub fn assign(
     blocks: &Blocks,
     dimensions: usize,
     has_monthly: bool,
-    is_monthly: impl Fn(&Series) -> bool,
+    occasion: impl Fn(&Series) -> Occasion,
 ) -> bool {
     let mut dictionary = Dictionary {
         has_series: blocks.name.has_series(),
@@ -80,16 +80,18 @@ pub fn assign(
     }
     assigner.publish();
 
-    // Between monthly regroupings, look for wider labels only if k people are left and there are
-    // several dimensions. With one, the only wider label is the total, which is filled monthly.
-    let has_enough = |queue: &WaitingPeople| {
+    // Between monthly regroupings, look for wider labels only if k people are left. With one
+    // dimension, the only wider label is the total, which no ordinary refresh fills.
+    let has_enough = |(series, queue): (&Series, &WaitingPeople)| {
         let fresh = queue.waiting().into_iter().filter(|one| one.is_fresh);
-        dimensions > 1 && fresh.count() as i64 >= blocks.k
+        (dimensions > 1 || occasion(series) != Occasion::Ordinary)
+            && fresh.count() as i64 >= blocks.k
     };
-    if (has_monthly && dimensions > 0) || queues.values().any(has_enough) {
+    if dimensions > 0 && (has_monthly || queues.iter().any(has_enough)) {
         let mut censuses = read_censuses(blocks, &mut dictionary);
         if has_monthly {
-            let due = censuses.iter_mut().filter(|(series, _)| is_monthly(series));
+            let all = censuses.iter_mut();
+            let due = all.filter(|(series, _)| occasion(series) == Occasion::Monthly);
             update_depths(blocks, &mut dictionary, due.collect(), assigner.seed);
         }
 
@@ -97,14 +99,10 @@ pub fn assign(
             let Some(census) = censuses.get_mut(series) else {
                 continue;
             };
-            census.assign(
-                &mut queue.waiting(),
-                is_monthly(series),
-                |label, indexes| {
-                    let label = dictionary.literal(series, label);
-                    assigner.assign((series, &label), &mut queue.people, indexes)
-                },
-            );
+            census.assign(&mut queue.waiting(), occasion(series), |label, indexes| {
+                let label = dictionary.literal(series, label);
+                assigner.assign((series, &label), &mut queue.people, indexes)
+            });
         }
         assigner.publish();
     }
@@ -114,7 +112,7 @@ pub fn assign(
 }
 
 /// Stores the depth that each combination deserves. Then suppresses blocks with a member who
-/// deserves more depth, in random order, as long as their groups keep enough published people.
+/// deserves more depth, as long as their groups keep enough published people.
 fn update_depths(
     blocks: &Blocks,
     dictionary: &mut Dictionary,
@@ -142,7 +140,7 @@ fn update_depths(
 
     let mut suppressed = Vec::new();
     for (series, census) in censuses {
-        suppressed.extend(census.choose_suppressed(by_series.remove(series).into_iter().flatten()));
+        suppressed.extend(census.choose_suppressed(by_series.remove(series).unwrap_or_default()));
     }
     blocks.suppress(suppressed);
 }

@@ -7,7 +7,7 @@
 //! `{Oslo,NULL}`, `{Oslo,nurse}` and so on. A withdrawal in `<name>_withdrawn` can *hide* a block,
 //! which is then subtracted.
 
-use crate::engines::benchmark::arithmetic::margin::Omissions;
+use crate::engines::benchmark::arithmetic::margin::{self, Omissions};
 use crate::engines::benchmark::arithmetic::statistics::Histogram;
 use crate::engines::benchmark::changes::hidden;
 use crate::engines::benchmark::objects::exclusions::Exclusions;
@@ -94,13 +94,8 @@ pub fn by_group(
     }
     for (label, sum) in &mut labels {
         let published = sum.histogram.people();
-        let own_people = sum.omissions.people;
-        if published <= 0 {
-            sum.omissions.without_block = own_people;
-        } else if label.contains(&None) {
-            // The members of a wider label's blocks have combinations of their own.
-            sum.omissions.without_block = (own_people - published).min(0);
-        }
+        sum.omissions.without_block =
+            margin::without_block(sum.omissions.people, published, label.contains(&None));
     }
     add_exclusions(name, &mut labels);
 

@@ -28,8 +28,9 @@ ALTER TABLE figures_benchmark DROP deal_in, DROP ambiguous_people, DROP exclusio
 ALTER TABLE figures_people DROP tried, DROP is_ambiguous;
 ALTER TABLE figures_groups DROP depth, DROP has_failed_deal, DROP drifts, DROP drift_counts;
 
+-- Each regrouping suppresses the blocks of 8 % of the people, so that the total stays visible.
 SELECT community_core.migrate_modules();
-SELECT 'CALL refresh(''10 days'')',
+SELECT 'CALL refresh(''30 days'')',
        'SELECT test.equal(count(*), 0, ''no bar goes dark'') FROM (TABLE bars EXCEPT SELECT dimensions FROM community_core.benchmark(''figures'')) AS dark'
-FROM generate_series(0, 7) \gexec
+FROM generate_series(0, 14) \gexec
 SELECT test.holds(of_twenty >= 99, score::text) FROM score;
