@@ -161,14 +161,14 @@ test("knex for another database is refused", () => {
   assert.throws(() => knexWithActors(knex({ client: "mysql" })), /the dialect is mysql/);
 });
 
-test("an adapter needs a third parameter only for details", async () => {
+test("setActor replaces the details of the transaction", async () => {
   const client = await pool.connect();
   const read = async (): Promise<string> => (await client.query("SHOW request.audit_details")).rows[0]["request.audit_details"];
   try {
     await client.query("BEGIN");
     await actAs({ userId: 7, details: { ip: "192.0.2.1" } }, () => setActor(client));
     assert.equal(await read(), '{"ip":"192.0.2.1"}');
-    await actAs({ userId: 8 }, () => setActor({ query: (text, values) => client.query(text, values.slice(0, 2)) }));
+    await actAs({ userId: 8 }, () => setActor(client));
     assert.equal(await read(), "");
   } finally {
     await client.query("ROLLBACK");

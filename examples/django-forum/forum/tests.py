@@ -2,19 +2,24 @@ import os
 import shutil
 import uuid
 from functools import partial
+from pathlib import Path
 from unittest.mock import patch
 
-from django.contrib.auth.models import User
+from celery import Celery
+from celery.contrib.testing.worker import start_worker
+from django.contrib.auth.models import Permission, User
 from django.contrib.staticfiles.testing import StaticLiveServerTestCase
 from django.db import DEFAULT_DB_ALIAS, connection
 from django.test import TestCase, TransactionTestCase, tag
-from django_community_core import acting
+from django_community_core import acting, audit_feed, erase_person, export_person, restore_row, revert_changes, row_history
 from django_community_core.admin.feed import read_feed
 from django_community_core.database import query
 from selenium import webdriver
 from selenium.webdriver.common.by import By
+from selenium.webdriver.support.wait import WebDriverWait
 
 from .models import Job, Reply, Topic
+from .tasks import delete_spam
 
 HISTORY = "SELECT entry, operation, actor FROM community_core.audit_history(%s, %s)"
 PAGES = "/admin/forum/topic/log"
@@ -62,7 +67,7 @@ class RolledBack(TestCase):
         self.assertTemplateUsed(self.client.get("/admin/forum/topic/1/history/"), "admin/object_history.html")
         self.assertContains(self.client.get(f"{PAGES}/deleted/"), "errornote")
 
-    @patch("django_community_core.admin.pages.PAGE_SIZE", 2)
+    @patch("django_community_core.admin.listing.PAGE_SIZE", 2)
     def test_the_next_page_goes_on_where_the_first_ended(self):
         sql(SET_ACTOR, '{"sub": "importer"}', "")
         for title in ("A", "B", "C"):
@@ -88,13 +93,15 @@ class Committed(TransactionTestCase):
 
     def press(self, change, **form):
         self.client.force_login(User.objects.get(pk=2))
-        return self.client.post(f"{PAGES}/undo/", {"table": change.table, "entry": change.entry, **form})
+        return self.client.post(f"{PAGES}/undo/", {"table": change.table_name, "entry": change.entry, **form})
 
     def test_a_refused_undo_shows_its_reason_and_a_restore_gets_past_it(self):
         for title in ("Second", "Third"):
             Topic.objects.update(title=title)
         second = feed("forum_topic")[1]
-        self.assertIn("title", self.press(second, confirmed="yes").context["refusal"])
+        refused = self.press(second, confirmed="yes")
+        self.assertIn("First undo the later changes", refused.context["refusal"])
+        self.assertEqual(refused.context["groups"][0].columns(), ["title"])
         self.assertEqual(Topic.objects.get().title, "Third")
         shown = self.press(second, key="1").context["staying"]
         self.press(second, key="1", staying=shown, confirmed="yes")
@@ -123,6 +130,58 @@ class Committed(TransactionTestCase):
         change = feed("forum_reply")[0]
         self.assertEqual((change.actor, change.context), ("2", "nightly clean-up"))
 
+    def test_a_task_is_undone_like_a_request(self):
+        celery = Celery(broker="memory://", backend="cache+memory://")
+        celery.conf.broker_transport_options = {"polling_interval": 0.01}
+        self.addCleanup(celery.close)
+        moderator = User.objects.get(pk=2)
+        Reply.objects.update(body="Cheap watches")
+        with start_worker(celery, perform_ping_check=False):
+            job = delete_spam.apply_async(["Cheap"], headers={"user_id": moderator.pk})
+            job.get(interval=0.01)
+        changes = audit_feed(Reply, context=job.id).changes
+        self.assertEqual([(change.operation, change.actor) for change in changes], [("DELETE", "2")] * 2)
+        self.assertEqual(len({change.transaction_id for change in changes}), 2)
+        self.assertContains(self.press(changes[0], context=job.id), "Undo this request?")
+
+        revert_changes(Reply, context=job.id)
+        self.assertEqual(Topic.objects.get().reply_count, 2)
+        with acting(1) as context:
+            delete_spam("Cheap")
+        self.assertEqual([change.actor for change in audit_feed(Reply, context=context).changes], ["1"] * 2)
+
+    def test_a_moderator_undoes_an_edit_in_the_forums_own_view(self):
+        topic = Topic.objects.get()
+        with acting(2):
+            Topic.objects.update(title="Spam", options={"pinned": True})
+        form = {"entry": row_history(topic)[0].entry}
+        Topic.objects.update(title="Later")
+        ada = User.objects.get(pk=1)
+        self.client.force_login(ada)
+        self.assertEqual(self.client.post("/topics/1/undo", form).status_code, 403)
+
+        ada.user_permissions.add(Permission.objects.get(codename="delete_topic"))
+        self.assertEqual(self.client.post("/topics/2/undo", form).status_code, 404)
+        asked = self.client.post("/topics/1/undo", form).json()
+        self.assertEqual((asked["confirm"], asked["lines"][0]["outcome"]), (["partial"], "changed since"))
+        self.assertEqual(self.client.post("/topics/1/undo", {**form, "confirm": asked["confirm"]}).status_code, 204)
+        self.assertEqual(Topic.objects.values_list("title", "options").get(), ("Later", {}))
+
+    def test_the_functions_of_the_guide_read_and_restore(self):
+        topic = Topic.objects.get()
+        moderator = User.objects.get(pk=2)
+        with acting(moderator):
+            for number in range(21):
+                Topic.objects.update(title=f"Title {number}")
+        newest, previous, *older = row_history(topic)
+        restore_row(topic, entry=previous.entry)
+
+        first = audit_feed(actor=moderator, page_size=20)
+        second = audit_feed(actor=moderator, page_size=20, before=first.next)
+        self.assertEqual(newest.changes, {"title": ("Title 19", "Title 20")})
+        self.assertEqual(Topic.objects.get().title, "Title 19")
+        self.assertEqual(second.changes[0], older[18])
+
     def test_a_preview_shows_the_warnings_and_changes_nothing(self):
         with connection.cursor() as cursor:
             Topic.objects.get().delete()
@@ -140,13 +199,14 @@ class Committed(TransactionTestCase):
     def test_a_deleted_user_leaves_nothing(self):
         self.client.force_login(User.objects.get(pk=1))
         self.client.post("/topics/1/reply", {"body": "Write to ada@example.org"})
-        User.objects.get(pk=1).delete()
-        with connection.cursor() as cursor:
-            cursor.execute("SELECT community_core.erase_person('auth_user', '1')")
-            cursor.execute("SELECT * FROM community_core.verify_erasure(%s, %s, %s)",
-                           ["auth_user", "1", ["ada@example.org"]])
-            left = cursor.fetchall()
-        self.assertEqual(left, [])
+        user = User.objects.get(pk=1)
+        rows = export_person(user)
+
+        user_id = user.pk
+        user.delete()
+        erase_person(User, user_id)
+        self.assertEqual({row.model for row in rows}, {User, Reply})
+        self.assertEqual(sql("SELECT * FROM community_core.verify_erasure('auth_user', '1', %s)", ["ada@example.org"]), [])
         self.assertEqual(Topic.objects.get().reply_count, 1)
         self.assertEqual(sql("SELECT * FROM community_core.verify_audit()"), [])
 
@@ -259,3 +319,68 @@ class InChromium(StaticLiveServerTestCase):
         self.assertEqual(self.browser.execute_script("return document.documentElement.scrollWidth"), phone["width"])
         self.find("//a[.='‹ Back to this topic']").click()
         self.find("//h1[.='Change topic']")
+
+    def test_the_pages_work_on_a_desktop_and_on_a_phone(self):
+        User.objects.create_superuser("grace", password="secret")
+        ada = User.objects.create_user("ada", first_name="Ada", last_name="Okafor")
+        self.visit("")
+        self.sign_in()
+        self.find("//a[.='Recent changes']")
+        for width in (1200, 375):
+            screen = {"width": width, "height": 800, "deviceScaleFactor": 1, "mobile": width < 500}
+            self.browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", screen)
+            self.undo_a_large_request(ada, width)
+
+    def undo_a_large_request(self, ada, width):
+        topic = Topic.objects.create(title="Picnic")
+        bodies = ["We meet at noon by the lake.\n" * 40, *(f"Reply {number}" for number in range(60))]
+        long, *others = Reply.objects.bulk_create(Reply(topic=topic, author=ada, body=body) for body in bodies)
+        with acting(ada) as context:
+            Topic.objects.filter(pk=topic.pk).update(title="Closed")
+            for reply in others:
+                reply.delete()
+            Reply.objects.filter(pk=long.pk).update(body="Buy cheap watches!\n" * 40)
+
+        self.visit("log/recent/?model=forum_reply")
+        self.find("//a[.='Ada Okafor']").click()
+        self.find("//input[@name='person'][@value='ada']")
+        self.find("//option[@selected][.='Replies (forum)']")
+        self.find("//input[@name='person']").clear()
+        self.find("//input[@name='person']").send_keys("Ada Okafor\n")
+        self.find("//input[@name='person'][@value='Ada Okafor']")
+        request = f"//section[header/code='{context}']"
+        self.assertEqual(self.find(f"{request}//summary").text, "58 more changes")
+        self.check_layout("recent", width)
+
+        self.find(f"{request}//button[.='Undo']").click()
+        self.find("//a[.='‹ Back to the changes']").click()
+        self.find("//input[@name='person'][@value='Ada Okafor']")
+        self.find(f"{request}//button[.='Undo']").click()
+        self.assertLess(self.find("//*[@name='confirmed']").rect["y"], 800, "Confirm needs no scrolling")
+        new_text = self.find("//ins[contains(., 'We meet')]")
+        box = new_text.find_element(By.XPATH, "..").rect
+        self.assertLess(new_text.rect["y"] + 100, box["y"] + box["height"], "the new text is not hidden below the old one")
+        self.check_layout("preview", width)
+
+        Topic.objects.filter(pk=topic.pk).update(title="Picnic in May")
+        self.find("//*[@name='confirmed']").click()
+        self.assertIn("somebody has changed these rows after the preview", self.find("//*[@class='errornote']").text)
+        self.check_layout("conflict", width)
+
+        # The first click's request is on its way when the browser sends the second, and its response is never shown.
+        self.find("//input[@value='partial']").click()
+        button = self.find("//*[@name='confirmed']")
+        self.browser.execute_script("""
+            const form = arguments[0].form;
+            fetch(form.action, {method: "POST", body: new FormData(form, arguments[0]), keepalive: true, redirect: "manual"});
+            arguments[0].click()""", button)
+        self.assertIn("Done, with 61 changes.", self.find("//*[@class='success']").text)
+        self.assertEqual(topic.reply_set.count(), 61)
+        self.check_layout("done", width)
+
+    def check_layout(self, name, width):
+        """SCREENSHOTS names a folder for a picture of each page."""
+        WebDriverWait(self.browser, 30).until(lambda browser: browser.execute_script("return document.readyState") == "complete")
+        self.assertLessEqual(self.browser.execute_script("return document.documentElement.scrollWidth"), width, name)
+        if folder := os.environ.get("SCREENSHOTS"):
+            self.browser.save_screenshot(Path(folder, f"{name}-{width}.png"))

@@ -1,6 +1,11 @@
-from django.http import HttpRequest, HttpResponse
+from dataclasses import asdict
 
-from .models import Reply
+from django.contrib.auth.decorators import permission_required
+from django.http import HttpRequest, HttpResponse, JsonResponse
+from django.views.decorators.http import require_POST
+from django_community_core import ConfirmationRequired, revert_changes, row_history
+
+from .models import Reply, Topic
 
 
 def reply(request: HttpRequest, topic_id: int) -> HttpResponse:
@@ -9,3 +14,20 @@ def reply(request: HttpRequest, topic_id: int) -> HttpResponse:
         return HttpResponse(status=403)
     written = Reply.objects.create(topic_id=topic_id, author=request.user, body=request.POST.get("body", ""))
     return HttpResponse(str(written.pk), status=201)
+
+
+@require_POST
+@permission_required("forum.delete_topic", raise_exception=True)
+def undo(request: HttpRequest, topic_id: int) -> HttpResponse:
+    entry = request.POST.get("entry")
+    changes = [c for c in row_history(Topic, topic_id) if c.entry == entry]
+    if not changes or not changes[0].context:
+        return HttpResponse(status=404)
+    try:
+        revert_changes(Topic, context=changes[0].context,
+                       confirm=request.POST.getlist("confirm"))
+    except ConfirmationRequired as refusal:
+        lines = [asdict(line) for line in refusal.lines]
+        return JsonResponse({"confirm": refusal.items, "lines": lines},
+                            status=409)
+    return HttpResponse(status=204)

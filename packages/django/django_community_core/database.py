@@ -1,14 +1,35 @@
 """Runs this app's own queries."""
 
+import json
+from decimal import Decimal
 from typing import Any
 
-from django.db import connections
+from django.db import DatabaseError, connections, transaction
 
 
 def query(using: str, sql: str, *values: Any) -> list[Any]:
     with connections[using].cursor() as cursor:
         cursor.execute(sql, values)
         return list(cursor.fetchall())
+
+
+def query_atomically(using: str, sql: str, *values: Any) -> list[Any]:
+    """Leaves the caller's transaction usable if the query fails."""
+    with transaction.atomic(using):
+        return query(using, sql, *values)
+
+
+def diagnostic_of(error: DatabaseError) -> Any:
+    """Returns the fields of the server's message, which both drivers name alike, or None."""
+    return getattr(error.__cause__, "diag", None)
+
+
+def parse_json(text: str) -> Any:
+    """Keeps all digits of a decimal. Returns the text if Python cannot parse it, so that one value fails no whole page."""
+    try:
+        return json.loads(text, parse_float=Decimal)
+    except (RecursionError, ValueError):  # PostgreSQL allows deeper nesting and longer integers than Python does.
+        return text
 
 
 def is_postgres(using: str) -> bool:

@@ -12,6 +12,7 @@ TOKEN = re.compile(
     re.DOTALL | re.VERBOSE,
 )
 WRITING_WORD = re.compile(r"\b(INSERT|UPDATE|DELETE|MERGE)\b", re.IGNORECASE)
+UNDO_CALL = re.compile(r"community_core\.(revert_changes|restore_row)\(")
 
 
 class StatementKind(Enum):
@@ -70,6 +71,8 @@ def kind_of(first_word: str, sql: str) -> StatementKind:
         case "INSERT" | "UPDATE" | "DELETE" | "MERGE" | "TRUNCATE" | "EXECUTE":
             return StatementKind.WRITE
         case "WITH" if WRITING_WORD.search(sql):
+            return StatementKind.WRITE
+        case "SELECT" if UNDO_CALL.search(sql):
             return StatementKind.WRITE
         case "SELECT" | "WITH":
             return StatementKind.SELECT

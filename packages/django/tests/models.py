@@ -1,3 +1,4 @@
+import django
 from django.db import models
 
 
@@ -71,3 +72,15 @@ class Comment(models.Model):
 
 class Revision(models.Model):
     ticket = models.ForeignKey(Ticket, models.CASCADE)
+
+
+if django.VERSION >= (5, 2):
+
+    class Seat(models.Model):
+        pk = models.CompositePrimaryKey("row", "day")
+        row = models.TextField()
+        day = models.DateField()
+        guest = models.TextField()
+
+        def __str__(self):
+            return self.guest

@@ -6,6 +6,8 @@ POSTGRES = "django.db.backends.postgresql"
 DATABASES = {
     "default": {"ENGINE": POSTGRES, "NAME": "notes", "TEST": {"TEMPLATE": "community_template"}},
     "second": {"ENGINE": POSTGRES, "NAME": "second", "TEST": {"TEMPLATE": "community_template", "NAME": "scratch"}},
+    # Its declarations of personal data would change what the other tests see.
+    "people": {"ENGINE": POSTGRES, "NAME": "people", "TEST": {"TEMPLATE": "community_template"}},
     "without_extension": {"ENGINE": POSTGRES, "NAME": "plain"},
     "pooled": {"ENGINE": POSTGRES, "NAME": "notes", "HOST": os.environ["PGHOST"], "PORT": os.environ["PGBOUNCER_PORT"], "TEST": {"MIRROR": "default"}},
     "sqlite": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"},

@@ -15,7 +15,7 @@ from .models import Cafe, Label, Member, Note
 from .support import MIDDLEWARE, Committed, run
 
 NOTES = "/admin/tests/note"
-PAGE_SIZE = "django_community_core.admin.pages.PAGE_SIZE"
+PAGE_SIZE = "django_community_core.admin.listing.PAGE_SIZE"
 
 
 def headings(page):
@@ -33,7 +33,7 @@ class Pages(Committed):
 
     def undo_latest(self, using="default", **form):
         [change] = read_feed(using, "tests_note", page_size=1)
-        return self.client.post(f"{NOTES}/log/undo/", {"table": change.table, "entry": change.entry, **form})
+        return self.client.post(f"{NOTES}/log/undo/", {"table": change.table_name, "entry": change.entry, **form})
 
     def notes_in(self, using):
         def choose(model, **_hints):
@@ -49,7 +49,7 @@ class Pages(Committed):
         self.assertEqual(headings(self.changes_of_bob()), both)
         self.assertEqual(headings(self.changes_of_bob(person=self.bob.pk)), both)
         self.assertEqual(headings(self.changes_of_bob(model="Odd Label")), both[:1])
-        self.assertContains(self.changes_of_bob(person="unknown"), "No user has the username or id “unknown”.")
+        self.assertContains(self.changes_of_bob(person="unknown"), "No user has the name, username or id “unknown”.")
         self.assertNotContains(self.changes_of_bob(), "django_session")
         self.assertEqual(headings(self.changes_of_bob(person="", model=""))[0], "Note “Milk” added")
 

@@ -82,20 +82,24 @@ class Conflicts(Committed):
 
         self.note.update(text="Later")
         third = self.confirm(second)
-        self.assertContains(third, "other rows would stay than the preview showed")
+        self.assertContains(third, "somebody has changed these rows after the preview")
         self.assertEqual(self.values(), ("Later", 2, "Later"))
         self.confirm(third)
         self.assertEqual(self.values(), ("Later", 1, "Later"))
 
-    def test_a_refusal_advises_no_sql_argument(self):
+    def test_a_refusal_has_no_table_name_and_no_sql_argument(self):
         first = self.preview()
         self.place.update(name="Later")
-        self.assertIn("tick its boxes", self.confirm(first).context["refusal"])
+        second = self.confirm(first)
+        self.assertIn("Check the new preview", second.context["refusal"])
+        unticked = self.client.post(f"{NOTES}/log/undo/", {**ticked(second), "confirm": []})
+        self.assertIn("tick its boxes", unticked.context["refusal"])
         self.note.update(text="Later", document=3)
         self.label.delete()
         refused = self.confirm(first)
         self.assertIn("First undo the later changes", refused.context["refusal"])
-        self.assertNotContains(refused, "dry_run")
+        for page in second, unticked, refused:
+            self.assertNotRegex(page.context["refusal"], "dry_run|confirm|partial|tests_|public")
 
     def test_the_preview_says_that_no_data_migration_is_repeated(self):
         run("""CREATE TABLE albums (id int PRIMARY KEY, is_private boolean);

@@ -28,7 +28,7 @@ class History(Committed):
 
     def preview_latest(self):
         [change] = read_feed("default", "tests_draft", page_size=1)
-        return self.client.post(f"{DRAFTS}/log/undo/", {"table": change.table, "entry": change.entry})
+        return self.client.post(f"{DRAFTS}/log/undo/", {"table": change.table_name, "entry": change.entry})
 
     def test_it_links_to_its_object_or_else_to_the_list(self):
         self.assertContains(self.history(), f'href="{self.url}/change/">‹ Back to this draft')

@@ -86,7 +86,7 @@ class Mistakes(Committed):
 
     def latest_version(self, table):
         [change] = read_feed("default", table, page_size=1)
-        return {"table": change.table, "key": change.key, "entry": change.entry}
+        return {"table": change.table_name, "key": change.key, "entry": change.entry}
 
     def test_an_edit_after_the_preview_of_a_restore_gets_a_new_preview(self):
         note = Note.objects.filter(pk=Note.objects.create(text="First").pk)

@@ -1,7 +1,7 @@
 from django.db import transaction
 from django_community_core import acting
-from django_community_core.admin.feed import log_name
 from django_community_core.database import query
+from django_community_core.tables import log_name
 
 from .models import Note, Page, Paragraph, Place
 from .support import Committed, run

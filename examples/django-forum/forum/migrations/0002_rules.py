@@ -12,10 +12,10 @@ SELECT community_core.audit_tables(
 SELECT community_core.declare_people('auth_user');
 SELECT community_core.set_option('auth_user', 'is_actor', 'on');
 SELECT community_core.declare_rows('django_admin_log', 'user_id', 'no');
-SELECT community_core.declare_personal_data(
-    'forum_topic', 'id', holds => 'nobody');
-SELECT community_core.declare_personal_data(
-    'auth_group', 'id', holds => 'nobody');
+SELECT community_core.declare_rows(
+    'forum_topic', 'public.forum_reply.topic_id', 'no');
+SELECT community_core.declare_rows(
+    'auth_group', 'public.auth_user_groups.group_id', 'no');
 """
 REVERSE = """
 SELECT community_core.undeclare_personal_data('django_admin_log', 'user_id');

@@ -8,8 +8,8 @@ class AddRules < ActiveRecord::Migration[6.1]
       SELECT community_core.audit_tables(skip => '{jobs,versions}');
       SELECT community_core.declare_people('users');
       SELECT community_core.set_option('users', 'is_actor', 'on');
-      SELECT community_core.declare_personal_data(
-        'topics', 'id', holds => 'nobody');
+      SELECT community_core.declare_rows(
+        'topics', 'public.replies.topic_id', 'no');
     SQL
   end
 

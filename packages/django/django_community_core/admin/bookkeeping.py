@@ -5,14 +5,13 @@ from typing import Any
 
 from django.db.models import DateField, Field, IntegerField
 
-from .feed import Change
-from .names import model_of
+from .feed import ShownChange
 
 FILLER_WORDS = {"at", "on", "date", "time", "last"}
 
 
-def changes_only_bookkeeping(change: Change) -> bool:
-    model = model_of(change.table)
+def changes_only_bookkeeping(change: ShownChange) -> bool:
+    model = change.model
     if model is None or change.operation != "UPDATE" or not change.columns():
         return False
     bookkeeping = {field.column for field in model._meta.concrete_fields if is_bookkeeping(field)}

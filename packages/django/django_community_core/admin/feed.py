@@ -1,14 +1,14 @@
-"""Reads changes from the audit log."""
+"""Prepares the changes of `audit_feed` for a page."""
 
+import json
 import uuid
 from dataclasses import dataclass, field
-from datetime import datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from django.conf import settings
 from django.db import DataError, ProgrammingError, transaction
 
-from ..database import query
+from ..database import query, query_atomically
+from ..history import Change, audit_feed
 
 VERBS = {"INSERT": "added", "UPDATE": "changed", "DELETE": "deleted", "TRUNCATE": "emptied"}
 # Of a changed text that is longer than this, only the changed part and some characters around it are shown.
@@ -18,14 +18,11 @@ SURROUNDING_CHARACTERS = 40
 UNDO_CONTEXT = "undo of changes, request "
 RESTORE_CONTEXT = "restore of a row, request "
 
-# The database turns each value into text. Python would round decimals, and cannot parse deeply nested JSON.
-FEED = """
-SELECT entry, changed_at, actor, context, transaction_id, table_name, key, operation, changes IS NOT NULL,
-       ARRAY(SELECT ARRAY[name, pair ->> 0, pair ->> 1] FROM jsonb_each(changes) AS columns (name, pair)),
-       ARRAY(SELECT ARRAY[name, array_to_string(name || path, ' › '), old_value::text, new_value::text]
-             FROM jsonb_each(changes) AS columns (name, pair), community_core.json_changes(pair -> 0, pair -> 1)
-             WHERE jsonb_typeof(pair -> 0) = 'object' AND jsonb_typeof(pair -> 1) = 'object')
-FROM community_core.audit_feed(%s{filters})"""
+JSON_CHANGES = """
+SELECT ARRAY(SELECT ARRAY[array_to_string(name || path, ' › '), old_value::text, new_value::text]
+             FROM community_core.json_changes(old::jsonb, new::jsonb))
+FROM unnest(%s::text[], %s::text[], %s::text[]) WITH ORDINALITY AS objects (name, old, new, number)
+ORDER BY number"""
 SAME_ROW = """
 SELECT ARRAY(SELECT entry FROM community_core.audit_feed(
                  %s, key => shown.key, transaction_id => shown.transaction_id, since => shown.at, page_size => NULL)
@@ -60,71 +57,52 @@ def common_length(first: str, second: str) -> int:
     return next((index for index in range(shorter) if first[index] != second[index]), shorter)
 
 
-@dataclass
-class Change:
-    """One row of audit_feed."""
+def plain_text(value: str) -> str | None:
+    """Removes the quotes from a JSON string. Other values stay as the database has written them."""
+    if value == "null":
+        return None
+    return str(json.loads(value)) if value.startswith('"') else value
 
-    entry: str
-    time: datetime
-    actor: str | None
-    context: str | None
-    transaction_id: str | None
-    table: str
-    key: str | None
-    operation: str
-    # An erased entry and a TRUNCATE have none.
-    has_values: bool
-    texts: list[tuple[str, str | None, str | None]]
-    # The column, the path, and the old and new JSON of each changed key in a JSON object.
-    json_texts: list[tuple[str, str, str | None, str | None]] = field(default_factory=list)
+
+@dataclass
+class ShownChange(Change):
+    # For each column that is a JSON object before and after the change, the keys that differ.
+    changed_keys: dict[str, list[ColumnChange]] = field(default_factory=dict)
+
+    def has_values(self) -> bool:
+        return self.changes is not None
 
     def action_id(self) -> object:
         """Identifies the request. Outside a request, it identifies the transaction."""
-        return request_id(self.context) or (self.transaction_id, self.time)
+        return request_id(self.context) or (self.transaction_id, self.changed_at)
 
     def verb(self) -> str:
         return VERBS.get(self.operation, self.operation)
 
     def columns(self) -> list[ColumnChange]:
-        return [ColumnChange(*texts) for texts in self.texts]
-
-    def changed_keys(self, column: ColumnChange) -> list[ColumnChange]:
-        return [
-            ColumnChange(path, old or "(missing)", new or "(missing)")
-            for name, path, old, new in self.json_texts
-            if name == column.name
-        ]
+        return [ColumnChange(name, plain_text(old), plain_text(new)) for name, (old, new) in self._json.items()]
 
     def shown_columns(self) -> list[ColumnChange]:
         """Omits the unchanged keys of a JSON object, and the id and the NULLs of an added or deleted row."""
         if self.operation == "UPDATE":
-            return [shown.trimmed() for column in self.columns() for shown in self.changed_keys(column) or [column]]
+            return [shown.trimmed() for column in self.columns() for shown in self.changed_keys.get(column.name) or [column]]
         return [column for column in self.columns() if column.name != "id" and column.old != column.new]
 
 
-def log_name() -> str:
-    return getattr(settings, "AUDIT_LOG", "public_audit.audit_log")
-
-
-def read_feed(using: str, target: str, **filters: object) -> list[Change]:
-    sql = FEED.format(filters="".join(f", {name} => %s" for name in filters))
-    with transaction.atomic(using):
-        return [Change(*row) for row in query(using, sql, target, *filters.values())]
-
-
-def count_earlier_in_action(using: str, target: str, change: Change, **filters: object) -> int:
-    """Counts the changes of the same request or transaction that precede `change`."""
-    if context := request_id(change.context):
-        filters["context"] = context
-    elif change.transaction_id:
-        filters |= {"transaction_id": change.transaction_id, "since": change.time}
-    else:
-        return 0
-    filters |= {"before": change.entry, "page_size": None}
-    arguments = "".join(f", {name} => %s" for name in filters)
-    with transaction.atomic(using):
-        [(count,)] = query(using, f"SELECT count(*) FROM community_core.audit_feed(%s{arguments})", target, *filters.values())
-    return int(count)
+def read_feed(using: str, target: str, **filters: Any) -> list[ShownChange]:
+    """`filters` are arguments of `audit_feed`."""
+    changes = [ShownChange(**vars(change)) for change in audit_feed(target, using=using, **filters).changes]
+    objects = [
+        (change, name, old, new)
+        for change in changes
+        for name, (old, new) in change._json.items()
+        if old.startswith("{") and new.startswith("{")
+    ]
+    if objects:
+        owners, names, olds, news = (list(values) for values in zip(*objects))
+        for change, name, (keys,) in zip(owners, names, query_atomically(using, JSON_CHANGES, names, olds, news)):
+            change.changed_keys[name] = [ColumnChange(path, old or "(missing)", new or "(missing)") for path, old, new in keys]
+    return changes
 
 
 def request_id(context: str | None) -> str | None:
@@ -136,7 +114,7 @@ def request_id(context: str | None) -> str | None:
     return context
 
 
-def are_committed_versions(using: str, changes: list[Change]) -> list[bool]:
+def are_committed_versions(using: str, changes: list[ShownChange]) -> list[bool]:
     """Checks for each change of one table that restore_row would write a version that was committed.
 
     That is the last one of its transaction. A DELETE gives the row as it found it, so it has to be the first change.
@@ -151,12 +129,12 @@ def are_committed_versions(using: str, changes: list[Change]) -> list[bool]:
     ]
 
 
-def entries_of_rows_in_transactions(using: str, changes: list[Change]) -> list[list[str]]:
+def entries_of_rows_in_transactions(using: str, changes: list[ShownChange]) -> list[list[str]]:
     """Returns for each change of one table the entries of its row in its transaction, in the order of the changes."""
-    table = changes[0].table
+    table = changes[0].table_name
     keys = [change.key for change in changes]
     transaction_ids = [change.transaction_id for change in changes]
-    times = [change.time for change in changes]
+    times = [change.changed_at for change in changes]
     with transaction.atomic(using):
         found = [entries for (entries,) in query(using, SAME_ROW, table, keys, transaction_ids, times)]
         for index, entries in enumerate(found):

@@ -6,7 +6,7 @@ from django.http import QueryDict
 from django.utils.text import capfirst
 
 from ..database import query
-from .names import models_with_tables
+from ..tables import models_with_tables
 
 AUDITED = """SELECT name FROM unnest(%s::text[]) AS name
              WHERE EXISTS (SELECT FROM pg_trigger JOIN pg_proc ON pg_proc.oid = tgfoid
@@ -21,7 +21,7 @@ def model_choices(using: str) -> list[tuple[str, str]]:
 
 
 class PersonFilter(forms.Form):
-    person = forms.CharField(required=False, widget=forms.TextInput({"placeholder": "Username or id"}))
+    person = forms.CharField(required=False, widget=forms.TextInput({"placeholder": "Name, username or id"}))
     # The last entry of the previous page. The template leaves it out, so that a new filter starts on the first page.
     before = forms.CharField(required=False, widget=forms.HiddenInput)
 

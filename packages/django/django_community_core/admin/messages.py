@@ -1,5 +1,6 @@
 """Turns the database's errors and warnings into text for a page."""
 
+import re
 from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -7,17 +8,21 @@ from typing import Any
 
 from django.db import DatabaseError, connections
 
-from ..database import query
+from ..database import diagnostic_of, query
 
-# The hints of these refusals advise SQL arguments, such as dry_run, so the admin has its own.
-ADMIN_HINTS = {
-    "the revert must be confirmed": "Nothing was changed. Check the new preview, and tick its boxes.",
-    "none of the remaining changes": "First undo the later changes that are in the way.",
-    "none of the changes to the target": "To undo the other changes anyway, choose “No particular model” in the preview.",
+# The database explains these refusals with table names and SQL arguments. The preview's table shows the same rows.
+ADMIN_REFUSALS = {
+    "none of the remaining changes": "None of the remaining changes can be reverted. First undo the later changes that are in the way.",
+    "none of the changes to the target": (
+        "The change that the request was about cannot be undone. "
+        "To undo the other changes anyway, choose “No particular model” in the preview."
+    ),
 }
 OVERRIDES_HINT = "The admin cannot restore this version exactly. Try the button Undo, which can ask for a confirmation."
 MISSING_PARENT = "This would leave a reference to a row that does not exist. If that row was deleted, restore it first."
 FOREIGN_KEY_VIOLATION = "23503"
+# The hint for a table whose changes cannot be undone at all. Such a call has no result that could offer the table.
+SKIP_HINT = re.compile(r"To revert only the other tables, .* ARRAY\['skip (.*)'\]\.")
 
 
 def explain(diagnostic: Any) -> str:
@@ -25,20 +30,28 @@ def explain(diagnostic: Any) -> str:
 
 
 def detail_of(error: DatabaseError) -> str:
-    diagnostic = getattr(error.__cause__, "diag", None)
+    diagnostic = diagnostic_of(error)
     return (diagnostic and diagnostic.message_detail) or ""
 
 
+def skippable_tables_of(error: DatabaseError) -> list[str]:
+    diagnostic = diagnostic_of(error)
+    offer = SKIP_HINT.fullmatch((diagnostic and diagnostic.message_hint) or "")
+    return [offer[1].replace("''", "'")] if offer else []
+
+
 def reason_of(error: DatabaseError) -> str:
-    diagnostic = getattr(error.__cause__, "diag", None)
+    diagnostic = diagnostic_of(error)
     reason = (diagnostic and explain(diagnostic)) or str(error)
     if diagnostic and diagnostic.sqlstate == FOREIGN_KEY_VIOLATION:
         return f"{MISSING_PARENT}\n{detail_of(error)}"
     if diagnostic and (diagnostic.message_hint or "").startswith(("Pass the value that", "Write the values that")):
         return reason.removesuffix(diagnostic.message_hint) + OVERRIDES_HINT
-    for beginning, hint in ADMIN_HINTS.items():
-        if diagnostic and diagnostic.message_hint and reason.startswith(beginning):
-            return reason.removesuffix(diagnostic.message_hint) + hint
+    if skippable_tables_of(error):
+        return reason.removesuffix(diagnostic.message_hint).rstrip()
+    for beginning, refusal in ADMIN_REFUSALS.items():
+        if reason.startswith(beginning):
+            return refusal
     return reason
 
 

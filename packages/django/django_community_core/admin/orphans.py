@@ -8,8 +8,8 @@ So if the user asks for it, the admin passes items such as `set null pages.updat
 from django.db.models import CASCADE, ForeignKey
 
 from ..database import query
-from .names import model_of
-from .outcomes import RevertLine
+from ..tables import model_of
+from ..undo import RevertLine
 
 OPTIONAL_KEYS = """SELECT DISTINCT attname::text
                    FROM pg_constraint JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey)
@@ -20,7 +20,7 @@ ORPHANED = ("erased", "erasure waiting", "parent missing", "stays with parent")
 
 def set_null_items(using: str, lines: list[RevertLine]) -> list[str]:
     """Returns an item of `confirm` for each optional foreign key of the tables that have orphans."""
-    tables = {line.table for line in lines if line.action == "restore" and line.outcome in ORPHANED}
+    tables = {line.table_name for line in lines if line.action == "restore" and line.outcome in ORPHANED}
     return [
         "set null {}.{}".format(table.replace('"', ""), column)
         for table in sorted(tables)

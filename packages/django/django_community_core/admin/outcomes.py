@@ -7,7 +7,8 @@ from dataclasses import dataclass, field
 
 from django.utils.text import capfirst
 
-from .feed import Change
+from ..undo import RevertLine
+from .feed import ShownChange
 from .names import label_of, person_of
 
 PARTIAL = "partial"
@@ -16,7 +17,10 @@ INEXACT = "inexact "
 # The confirmation that the admin itself adds, in undo.py.
 EMPTIED = "empty references"
 WRITTEN = ("reverted", "partly reverted")
+# The outcome of a line that describes no row, and offers to leave its table alone.
+SKIPPABLE = "can be skipped"
 MOST_KEYS = 10
+MOST_OPEN_GROUPS = 5
 # A later release of the extension may add outcomes, which are then shown without an explanation.
 EXPLANATIONS = {
     "changed since": "Somebody has changed this again.",
@@ -38,26 +42,13 @@ EXPLANATIONS = {
 }
 
 
-@dataclass
-class RevertLine:
-    """One row of revert_changes."""
+def stays(line: RevertLine) -> bool:
+    return line.confirm_with == PARTIAL
 
-    table: str
-    key: str | None
-    action: str
-    columns: list[str]
-    outcome: str
-    later_entry: str | None
-    later_actor: str | None
-    later_context: str | None
-    confirm_with: str | None
 
-    def stays(self) -> bool:
-        return self.confirm_with == PARTIAL
-
-    def is_emptied(self) -> bool:
-        """Checks whether the line lists the references that are NULL in a restored row."""
-        return self.action == "restore" and self.stays() and bool(self.columns)
+def is_emptied(line: RevertLine) -> bool:
+    """Checks whether the line lists the references that are NULL in a restored row."""
+    return line.action == "restore" and stays(line) and bool(line.columns)
 
 
 @dataclass
@@ -75,7 +66,10 @@ class OutcomeGroup:
         return EXPLANATIONS.get(self.outcome, "")
 
     def stays(self) -> bool:
-        return self.lines[0].stays()
+        return stays(self.lines[0])
+
+    def needs_confirmation(self) -> bool:
+        return any(line.confirm_with for line in self.lines)
 
     def rows(self) -> str:
         """Returns the number of rows and their keys. A row has a line for each transaction that changed it."""
@@ -96,8 +90,16 @@ class OutcomeGroup:
 def group_by_outcome(lines: list[RevertLine]) -> list[OutcomeGroup]:
     groups: dict[tuple[str, str], OutcomeGroup] = {}
     for line in lines:
-        groups.setdefault((line.table, line.outcome), OutcomeGroup(line.table, line.outcome)).lines.append(line)
+        if line.outcome != SKIPPABLE:
+            groups.setdefault((line.table_name, line.outcome), OutcomeGroup(line.table_name, line.outcome)).lines.append(line)
     return list(groups.values())
+
+
+def fold_groups(groups: list[OutcomeGroup]) -> tuple[list[OutcomeGroup], list[OutcomeGroup]]:
+    """Returns the groups to show and those to collapse, so that a preview of many models keeps its button in sight."""
+    if len(groups) <= MOST_OPEN_GROUPS:
+        return groups, []
+    return [group for group in groups if group.needs_confirmation()], [group for group in groups if not group.needs_confirmation()]
 
 
 def confirmations_of(lines: list[RevertLine], details: Sequence[str] = ()) -> dict[str, str]:
@@ -135,9 +137,9 @@ def label_of_confirmation(item: str, details: Sequence[str]) -> str:
     return item
 
 
-def fingerprint_of_overwritten(changes: list[Change], table: str, key: str) -> str:
+def fingerprint_of_overwritten(changes: list[ShownChange], table: str, key: str) -> str:
     """Identifies the values that a restore replaces. The new values are left out, because timestamps differ in each run."""
-    of_row = [change for change in changes if (change.table, change.key) == (table, key)]
+    of_row = [change for change in changes if (change.table_name, change.key) == (table, key)]
     replaced = [[change.operation, [(column.name, column.old) for column in change.columns()]] for change in of_row]
     return hashlib.sha256(json.dumps(replaced).encode()).hexdigest()
 
@@ -145,5 +147,5 @@ def fingerprint_of_overwritten(changes: list[Change], table: str, key: str) -> s
 def fingerprint_of_staying(lines: list[RevertLine]) -> str:
     """Identifies what stays or is emptied, in a form that is short enough for a hidden field."""
     unreverted = [line for line in lines if line.confirm_with in (PARTIAL, EMPTIED)]
-    staying = sorted(json.dumps([line.table, line.key, line.action, line.columns]) for line in unreverted)
+    staying = sorted(json.dumps([line.table_name, line.key, line.action, line.columns]) for line in unreverted)
     return hashlib.sha256("".join(staying).encode()).hexdigest() if staying else ""

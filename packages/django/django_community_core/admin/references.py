@@ -9,11 +9,10 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 from django.core.exceptions import ValidationError
-from django.db import transaction
 from django.db.models import ForeignKey, Model, Q
 
 from .actions import Action, Line, ShownValue
-from .names import live_rows, model_of, short_name
+from .names import live_rows, reading_names, short_name
 
 
 @dataclass
@@ -33,15 +32,14 @@ def name_referenced_rows(using: str, actions: list[Action]) -> None:
                 by_model[reference.model].append(reference)
 
     for model, references in by_model.items():
-        # A missing privilege or a custom field can make the query fail. The page then shows keys.
-        with suppress(Exception), transaction.atomic(using):
+        with reading_names(using, model):
             names = read_names(using, model, references)
             for reference in references:
                 reference.shown.row_name = names.get((reference.attribute, reference.key), "")
 
 
 def references_in(line: Line) -> Iterator[Reference]:
-    model = model_of(line.change.table)
+    model = line.change.model
     if model is None:
         return
     foreign_keys = {field.column: field for field in model._meta.concrete_fields if isinstance(field, ForeignKey)}

@@ -1,8 +1,7 @@
 CREATE TABLE "User" (
     "id" SERIAL PRIMARY KEY,
     "email" TEXT NOT NULL,
-    "passwordHash" TEXT,
-    "sharesSalary" BOOLEAN NOT NULL DEFAULT false
+    "passwordHash" TEXT
 );
 
 CREATE TABLE "Post" (
@@ -31,6 +30,7 @@ CREATE TABLE "Salary" (
     "userId" INTEGER PRIMARY KEY REFERENCES "User" ON DELETE CASCADE ON UPDATE CASCADE,
     "amount" INTEGER NOT NULL,
     "jobTitle" TEXT NOT NULL,
+    "isShared" BOOLEAN NOT NULL DEFAULT false,
     "updatedAt" TIMESTAMP(3) NOT NULL
 );
 

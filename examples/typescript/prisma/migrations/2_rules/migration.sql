@@ -20,21 +20,15 @@ GRANT SELECT ON side.audit_log TO app;
 
 SELECT community_core.create_canonical_pair('"Friendship"', 'lowId', 'highId');
 
-CREATE VIEW side.consents WITH (security_invoker) AS
-SELECT id AS user_id, 'benchmarks' AS category, "sharesSalary" AS enabled
-FROM "User";
-SELECT community_core.create_benchmark(name => 'side.pay',
-    source => 'SELECT "userId" AS subject, amount AS value,
-                      "updatedAt" AS observed_at, "jobTitle" FROM "Salary"',
-    dimensions => '{jobTitle}', consent => 'side.consents',
-    watch => jsonb_build_object('"User"', 'id', '"Salary"', 'userId'));
+SELECT * FROM community_core.benchmark_table('side.pay', '"Salary"',
+    subject => 'userId', value => 'amount', consent => 'isShared',
+    dimensions => '{jobTitle}');
 GRANT SELECT ON side.pay TO app;
 
 SELECT * FROM community_core.declare_people('"User"');
 SELECT community_core.set_option('"User"', 'is_actor', 'on');
-SELECT community_core.declare_personal_data('"Friendship"', 'lowId');
-SELECT community_core.declare_personal_data('"Friendship"', 'highId');
-SELECT community_core.declare_personal_data(
-    '"Like"', 'postId', holds => 'nobody');
+SELECT community_core.declare_rows('"Friendship"', 'lowId', 'own');
+SELECT community_core.declare_rows('"Friendship"', 'highId', 'own');
+SELECT community_core.declare_rows('"Like"', 'userId', 'own');
 
 COMMIT;

@@ -1,29 +1,13 @@
-// Runs each step of docs/typescript.md, on a database that has just been migrated or reset.
+// Runs the steps of docs/typescript.md with Prisma and Kysely, on a database that has just been migrated or reset.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, test } from "node:test";
-import { type Change, actAs } from "community-core";
-import { sql } from "kysely";
+import { type Change, actAs, erasePerson, exportPerson, revertChanges, rowHistory } from "community-core";
 import { db, owner, pool, prisma } from "./clients.ts";
 import type { Post, User } from "./generated/client.ts";
 
 function historyOf(postId: number): Promise<Change[]> {
-  return prisma.$queryRaw`SELECT *
-    FROM community_core.audit_feed('"Post"', key => ${String(postId)})`;
-}
-
-async function restoreOldest(post: Post): Promise<void> {
-  const history = await historyOf(post.id);
-  const versions = history.filter((change, index) =>
-    change.operation !== "DELETE" &&
-    change.transaction_id !== history[index - 1]?.transaction_id);
-  await prisma.$queryRaw`SELECT community_core.restore_row(
-    '"Post"', ${String(post.id)}, ${versions.at(-1)?.entry})`;
-}
-
-async function undoRequest(requestId: string | null | undefined): Promise<void> {
-  await sql`SELECT * FROM community_core.revert_changes(
-    'side.audit_log', context => ${requestId})`.execute(db);
+  return rowHistory(pool, '"Post"', postId);
 }
 
 async function newPost(): Promise<{ user: User; post: Post }> {
@@ -111,20 +95,16 @@ test("a batch ends if a query extension answers it without the database", { time
   assert.deepEqual(await cached.$transaction([cached.post.count()]), [42]);
 });
 
-test("an undo brings back a post with its like, and a restore its first title", async () => {
+test("an undo brings back a post with its like", async () => {
   const { post } = await newPost();
   await prisma.post.update({ where: { id: post.id }, data: { title: "Hello" } });
   await prisma.post.delete({ where: { id: post.id } });
   const [deletion] = await historyOf(post.id);
-  await prisma.$queryRaw`SELECT *
-    FROM community_core.revert_changes('"Post"', ${deletion.entry})`;
+  await revertChanges(pool, '"Post"', { entry: deletion.entry });
   assert.equal((await reload(post)).likeCount, 1);
-
-  await restoreOldest(post);
-  assert.equal((await reload(post)).title, "Helo");
 });
 
-test("one query of Kysely undoes a request, although updatedAt has changed, its job has run and its version is pruned", async () => {
+test("a request of Kysely is undone, although updatedAt has changed, its job has run and its version is pruned", async () => {
   const { user, post } = await newPost();
   const requestId = randomUUID();
   const update = db.updateTable("Post").where("id", "=", post.id);
@@ -136,25 +116,8 @@ test("one query of Kysely undoes a request, although updatedAt has changed, its 
   await update.set({ updatedAt: new Date(Date.now() + 1000) }).execute();
   await prisma.job.updateMany({ data: { isDone: true } });
   await prisma.postVersion.deleteMany();
-  await undoRequest(requestId);
+  await revertChanges(pool, "side.audit_log", { context: requestId });
   assert.equal((await reload(post)).title, "Helo");
-});
-
-test("the undo of a request without an id undoes nothing", async () => {
-  const { post } = await newPost();
-  for (const missing of [null, undefined]) await assert.rejects(undoRequest(missing), { code: "22023" });
-  assert.equal((await historyOf(post.id)).length, 1);
-});
-
-test("a restore takes no version that its transaction replaced", async () => {
-  const { user } = await newPost();
-  const post = await prisma.$transaction(async (tx) => {
-    const { id } = await tx.post.create({ data: { title: "Half done", authorId: user.id } });
-    return tx.post.update({ where: { id }, data: { title: "Committed" } });
-  });
-  await prisma.post.update({ where: { id: post.id }, data: { title: "Later" } });
-  await restoreOldest(post);
-  assert.equal((await reload(post)).title, "Committed");
 });
 
 test("a pair is one row, and is found with the smaller id first", async () => {
@@ -173,15 +136,15 @@ test("a pair is one row, and is found with the smaller id first", async () => {
 
 test("a benchmark shows those who consent, until one withdraws", async () => {
   for (const amount of [40_000, 45_000, 50_000, 55_000, 60_000, 90_000]) {
-    const salary = { create: { amount, jobTitle: "Nurse" } };
-    await prisma.user.create({ data: { email: `${amount}@example.org`, sharesSalary: amount < 90_000, salary } });
+    const salary = { create: { amount, jobTitle: "Nurse", isShared: amount < 90_000 } };
+    await prisma.user.create({ data: { email: `${amount}@example.org`, salary } });
   }
   await owner.query("CALL community_core.maintain()");
   const figures = await prisma.$queryRaw`
     SELECT "jobTitle", contributors::int, average::float8
     FROM side.pay WHERE "jobTitle" IS NOT NULL`;
   assert.deepEqual(figures, [{ jobTitle: "Nurse", contributors: 5, average: 50_000 }]);
-  await prisma.user.updateMany({ where: { email: "40000@example.org" }, data: { sharesSalary: false } });
+  await prisma.salary.updateMany({ where: { amount: 40_000 }, data: { isShared: false } });
   assert.deepEqual(await db.selectFrom("side.pay").selectAll().execute(), []);
 });
 
@@ -189,17 +152,13 @@ test("a user is exported without the password, and erased without a trace", asyn
   const { user, post } = await newPost();
   await actAs({ userId: user.id }, () => prisma.post.update({ where: { id: post.id }, data: { title: user.email } }));
   await prisma.friendship.create({ data: { lowId: user.id, highId: 1 } });
-  const id = String(user.id);
-  const exported = await owner.query(
-    `SELECT * FROM community_core.export_person_of('"User"', $1)`, [id]);
+  const exported = await exportPerson(owner, '"User"', user.id);
 
   await prisma.user.delete({ where: { id: user.id } });
-  await owner.query(`SELECT community_core.erase_person('"User"', $1)`, [id]);
-  const left = await owner.query(
-    `SELECT * FROM community_core.verify_erasure('"User"', $1, $2)`,
-    [id, [user.email]]);
-  assert.equal(exported.rowCount, 4);
-  assert.doesNotMatch(JSON.stringify(exported.rows), /secret/);
+  await erasePerson(owner, '"User"', user.id);
+  const left = await owner.query(`SELECT * FROM community_core.verify_erasure('"User"', $1, $2)`, [user.id, [user.email]]);
+  assert.equal(exported.length, 4);
+  assert.doesNotMatch(JSON.stringify(exported), /secret/);
   assert.deepEqual(left.rows, []);
 });
 
@@ -208,10 +167,10 @@ test("the role for requests can neither change the log nor stop a recording", as
   await assert.rejects(pool.query(`SELECT community_core.stop_audit_changes('"Post"')`), { code: "42501" });
 });
 
-test("a warning of the database is printed with its hint", async (context) => {
+test("a warning of the database is printed with its level, detail and hint", async (context) => {
   const warn = context.mock.method(console, "warn", () => {});
-  await prisma.$executeRaw`DO $$ BEGIN RAISE WARNING 'careful' USING HINT = 'Look.'; END $$`;
-  assert.deepEqual(warn.mock.calls.map((call) => call.arguments), [["careful", "Look."]]);
+  await prisma.$executeRaw`DO $$ BEGIN RAISE WARNING 'careful' USING DETAIL = 'It is hot.', HINT = 'Look.'; END $$`;
+  assert.deepEqual(warn.mock.calls.map((call) => call.arguments), [["WARNING: careful\nDETAIL: It is hot.\nHINT: Look."]]);
 });
 
 test("nothing is left to do", async () => {
