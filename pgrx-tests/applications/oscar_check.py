@@ -9,6 +9,7 @@ from typing import Any
 from django.apps import apps
 from django.contrib.auth.models import User
 from django.db import connection, transaction
+from django_community_core import acting, erase_person, export_person, revert_changes
 from oscar.test import factories
 from report import Report, sql
 
@@ -103,12 +104,18 @@ def main(variant: str) -> None:
     country = factories.CountryFactory()
     ines = add_customer("ines", product, country)
     add_customer("tomas", product, country)
-    person = str(ines.pk)
+    person = ines.pk
+
+    with acting(User.objects.get(username="clerk")) as request:
+        ines.wishlists.all().delete()
+        ines.reviews.update(title="Removed")
+    revert_changes(apps.get_model("wishlists.WishList"), context=request)
+    report.expect_none("a clerk's request is reverted", not ines.wishlists.filter(lines__product=product) or ines.reviews.get().title != "Good")
 
     live = markers("ines", dump("--schema=public"))
     logged = dump("--exclude-schema=public")
     report.expect_none("the log has her present and former values", (live | {"oldmail", "deletedhome"}) - markers("ines", logged))
-    export = str(sql("SELECT * FROM community_core.export_person_of('auth_user', %s)", person))
+    export = str(export_person(ines))
     report.expect_none(f"the export has all {len(live)} of her markers", live - markers("ines", export))
     report.expect_none("the export has none of his, and no password", markers("tomas", export) or ines.password in export)
 
@@ -116,7 +123,7 @@ def main(variant: str) -> None:
         ines.delete()
     else:
         anonymise(ines)
-    sql("SELECT * FROM community_core.erase_person('auth_user', %s)", person)
+    erase_person(User, person)
     left = dump("--exclude-schema=public")
     report.expect_none("no marker of hers is only in the log", markers("ines", left) - markers("ines", dump("--schema=public")))
     his_entries = [line for line in logged.splitlines() if markers("tomas", line)]

@@ -132,7 +132,7 @@ class Committed(TransactionTestCase):
 
     def test_a_task_is_undone_like_a_request(self):
         celery = Celery(broker="memory://", backend="cache+memory://")
-        celery.conf.broker_transport_options = {"polling_interval": 0.01}
+        celery.conf.update(broker_transport_options={"polling_interval": 0.01}, worker_hijack_root_logger=False)
         self.addCleanup(celery.close)
         moderator = User.objects.get(pk=2)
         Reply.objects.update(body="Cheap watches")
@@ -166,6 +166,7 @@ class Committed(TransactionTestCase):
         self.assertEqual((asked["confirm"], asked["lines"][0]["outcome"]), (["partial"], "changed since"))
         self.assertEqual(self.client.post("/topics/1/undo", {**form, "confirm": asked["confirm"]}).status_code, 204)
         self.assertEqual(Topic.objects.values_list("title", "options").get(), ("Later", {}))
+        self.assertEqual(self.client.post("/topics/1/undo", form).status_code, 422)
 
     def test_the_functions_of_the_guide_read_and_restore(self):
         topic = Topic.objects.get()
@@ -194,7 +195,7 @@ class Committed(TransactionTestCase):
 
     def test_a_preview_refuses_a_reply_whose_topic_is_gone(self):
         Topic.objects.get().delete()
-        self.assertIn("forum_topic", self.press(feed("forum_reply", key="1")[0], key="1").context["refusal"])
+        self.assertIn("forum_topic", self.press(feed("forum_reply", pk="1")[0], key="1").context["refusal"])
 
     def test_a_deleted_user_leaves_nothing(self):
         self.client.force_login(User.objects.get(pk=1))

@@ -1,6 +1,7 @@
 from dataclasses import asdict
 
 from django.contrib.auth.decorators import permission_required
+from django.db import DatabaseError
 from django.http import HttpRequest, HttpResponse, JsonResponse
 from django.views.decorators.http import require_POST
 from django_community_core import ConfirmationRequired, revert_changes, row_history
@@ -30,4 +31,6 @@ def undo(request: HttpRequest, topic_id: int) -> HttpResponse:
         lines = [asdict(line) for line in refusal.lines]
         return JsonResponse({"confirm": refusal.items, "lines": lines},
                             status=409)
+    except DatabaseError as error:
+        return JsonResponse({"error": str(error)}, status=422)
     return HttpResponse(status=204)

@@ -11,6 +11,7 @@ from .names import Person, RowId, names_of_rows, person_of
 MOST_LINES = 200
 # A table gets this many lines even beyond that limit, so that a parent is not hidden by its many children.
 FEWEST_LINES_OF_TABLE = 5
+LONGEST_INLINE_TEXT = 80
 
 
 @dataclass
@@ -25,6 +26,10 @@ class ShownColumn:
     name: str
     old: ShownValue
     new: ShownValue
+
+    def is_long(self) -> bool:
+        """A long text is shown below its column's name, and its new value below the old one."""
+        return any(len(text) > LONGEST_INLINE_TEXT or "\n" in text for text in (self.old.text or "", self.new.text or ""))
 
 
 @dataclass
