@@ -18,7 +18,8 @@ def hidden_fields(page):
 
 
 def checkboxes(page):
-    return re.findall(r'<input type="checkbox" name="confirm" value="([^"]*)" required>', page.content.decode())
+    values = re.findall(r'<input type="checkbox" name="confirm" value="([^"]*)" required>', page.content.decode())
+    return [html.unescape(value) for value in values]
 
 
 def ticked(page):
@@ -59,13 +60,13 @@ class Conflicts(Committed):
         self.assertEqual(
             [(group.label(), group.outcome, group.columns(), group.later_people()) for group in preview.context["groups"]],
             [
+                ("label", "inexact", [], ["A script or an erased user"]),
                 ("note", "changed since", ["text"], [self.ada.username]),
-                ("label", "already reverted", [], []),
                 ("place", "reverted", ["name"], []),
                 ("note", "partly reverted", ["document"], []),
             ],
         )
-        self.assertEqual(checkboxes(preview), ["partial"])
+        self.assertEqual(sorted(checkboxes(preview)), ['inexact public."Odd Label"', "partial"])
         self.assertEqual(preview.context["warnings"], [])
         self.client.post(f"{NOTES}/log/undo/", {**ticked(preview), "confirm": []})
         self.assertEqual(self.values(), ("Later", 2, "Wrong"))

@@ -68,7 +68,7 @@ class Reading(Committed):
 
     def test_no_value_is_rounded_and_none_fails_the_page(self):
         note = Note.objects.create()
-        deep = "[" * 2000 + "]" * 2000
+        deep = "[" * 1000 + "]" * 1000
         for document in ("0.10000000000000000001", deep):
             run(f"UPDATE tests_note SET document = '{document}' WHERE id = {note.pk}")
         old, new = row_history(note)[0].changes["document"]

@@ -14,8 +14,7 @@ from ..database import diagnostic_of, query
 ADMIN_REFUSALS = {
     "none of the remaining changes": "None of the remaining changes can be reverted. First undo the later changes that are in the way.",
     "none of the changes to the target": (
-        "The change that the request was about cannot be undone. "
-        "To undo the other changes anyway, choose “No particular model” in the preview."
+        "The change that the request was about cannot be undone. First undo the later changes that are in the way."
     ),
 }
 OVERRIDES_HINT = "The admin cannot restore this version exactly. Try the button Undo, which can ask for a confirmation."
