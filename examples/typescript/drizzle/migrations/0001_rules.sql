@@ -19,4 +19,3 @@ SELECT * FROM community_core.declare_people('users');
 SELECT community_core.set_option('users', 'is_actor', 'on');
 SELECT community_core.declare_rows('friendships', 'low_id', 'own');
 SELECT community_core.declare_rows('friendships', 'high_id', 'own');
-SELECT community_core.declare_rows('likes', 'user_id', 'own');

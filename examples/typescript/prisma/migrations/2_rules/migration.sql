@@ -29,6 +29,6 @@ SELECT * FROM community_core.declare_people('"User"');
 SELECT community_core.set_option('"User"', 'is_actor', 'on');
 SELECT community_core.declare_rows('"Friendship"', 'lowId', 'own');
 SELECT community_core.declare_rows('"Friendship"', 'highId', 'own');
-SELECT community_core.declare_rows('"Like"', 'userId', 'own');
+SELECT community_core.declare_rows('"PostVersion"', 'postId', 'no');
 
 COMMIT;
