@@ -15,6 +15,7 @@ class AddRules < ActiveRecord::Migration[6.1]
 
   def down
     execute <<~SQL
+      SELECT community_core.undeclare_personal_data('topics', 'id');
       SELECT community_core.undeclare_people('users');
       SELECT community_core.drop_rollup('topics', 'last_reply_at');
       SELECT community_core.drop_rollup('topics', 'reply_count');
