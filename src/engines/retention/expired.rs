@@ -62,7 +62,7 @@ WHERE CASE WHEN (
                 WINDOW w AS (ORDER BY <order>)) e (entry, is_delete, place, holder)
           GROUP BY holder) h,
          LATERAL (SELECT jsonb_object_agg(v.key, v.value) AS last_values,
-                         jsonb_object_agg(v.key, v.value) FILTER (WHERE NOT <old> ? v.key) AS replaced,
+                         jsonb_object_agg(v.key, v.value) FILTER (WHERE NOT <old> ? v.key AND v.key <> '') AS replaced,
                          bool_or(<new> IS NULL AND <old> - <key_names> = '{}') AS is_purged
                   FROM unnest(h.entries) l, jsonb_each(coalesce(<old> || <new>, <old>, <new>)) v
                   WHERE jsonb_typeof(coalesce(<old> || <new>, <old>, <new>)) = 'object') s)

@@ -146,11 +146,12 @@ impl ChangedRow<'_> {
     /// Returns the columns at the indexes `places` as a `jsonb` object, as `to_jsonb` would, both
     /// as an argument and in its stored form. `places` must be in the order of `jsonb` keys.
     /// `replace` can override a value. The object's empty key lists the columns that have JSON's
-    /// null, if there are any.
+    /// null with `null`, and the columns `unlogged` with `true`, if there are any.
     pub fn image(
         &self,
         side: RowSide,
         places: &[usize],
+        unlogged: &[usize],
         replace: impl Fn(usize) -> Option<StoredJsonb>,
     ) -> (DatumWithOid<'_>, StoredJsonb) {
         // SAFETY: names and values lie in the table's description, the row or the current memory
@@ -158,30 +159,43 @@ impl ChangedRow<'_> {
         // returns a valid jsonb.
         unsafe {
             let descriptor = (*self.slots[side as usize]).tts_tupleDescriptor;
-            let mut members = Vec::with_capacity(places.len());
-            let mut json_nulls = Vec::new();
-            for &place in places {
-                let column = self.columns[place];
+            let name_of = |column: StoredColumn| {
                 let index = i32::from(column.number) - 1;
                 if !(0..(*descriptor).natts).contains(&index) {
-                    continue;
+                    return None;
                 }
+                // `PgTupleDesc::get` returns a copy, whose name would not outlive this call.
+                let attribute = pg_sys::TupleDescAttr!(descriptor, index).get();
+                Some(CStr::from_ptr((&raw const (*attribute).attname).cast()).to_bytes())
+            };
+
+            let mut members = Vec::with_capacity(places.len());
+            let mut marks = Vec::new();
+            for &place in places {
+                let column = self.columns[place];
+                let Some(name) = name_of(column) else {
+                    continue;
+                };
                 let value = match replace(place).and_then(IntoDatum::into_datum) {
                     Some(other) => json_value(Some(other), pg_sys::JSONBOID),
                     None => json_value(self.value(side, place), column.type_oid),
                 };
-                // `PgTupleDesc::get` returns a copy, whose name would not outlive this iteration.
-                let attribute = pg_sys::TupleDescAttr!(descriptor, index).get();
-                let name = CStr::from_ptr((&raw const (*attribute).attname).cast()).to_bytes();
                 if matches!(value, JsonbElement::Null) && self.value(side, place).is_some() {
-                    json_nulls.push((name, value));
+                    marks.push((name, value));
                 }
                 members.push((name, value));
             }
 
+            for &place in unlogged {
+                if let Some(name) = name_of(self.columns[place]) {
+                    marks.push((name, JsonbElement::Bool(true)));
+                }
+            }
+
             let mark;
-            if !json_nulls.is_empty() {
-                mark = jsonb_format::object(&json_nulls);
+            if !marks.is_empty() {
+                marks.sort_unstable_by_key(|(name, _)| (name.len(), *name));
+                mark = jsonb_format::object(&marks);
                 members.insert(0, (b"", JsonbElement::Container(&mark)));
             }
 

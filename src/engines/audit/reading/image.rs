@@ -3,7 +3,8 @@
 //!
 //! An image has `null` both for SQL NULL and for JSON's null in a `json` or `jsonb` column. It marks
 //! the second kind under the empty key, which no column can have: `{"": {"a": null}, "a": null}`.
-//! Only an undo and `restore_row` read that mark.
+//! The new image of an UPDATE also lists there the excluded columns that it changed:
+//! `{"": {"password": true}}`. Only an undo and `restore_row` read these marks.
 
 use crate::attachment::argument;
 use std::collections::BTreeMap;
@@ -33,6 +34,17 @@ pub fn parse_exactly(text: &str) -> Option<Image> {
         }
     }
     Some(image)
+}
+
+/// Returns the excluded columns that an UPDATE changed, given the text of its new image.
+pub fn unlogged_changes(text: &str) -> Vec<String> {
+    // The empty key sorts first, so most images need not be parsed.
+    let mark = text.strip_prefix(r#"{"": "#).and_then(members);
+    let changed = mark
+        .into_iter()
+        .flatten()
+        .filter(|(_, mark)| mark == "true");
+    changed.map(|(name, _)| name).collect()
 }
 
 /// Works like [`json`], but marks the columns that have the value [`JSON_NULL`].
@@ -122,6 +134,14 @@ mod images {
                     .into()
             )
         );
+    }
+
+    #[test]
+    fn the_two_kinds_of_marks_are_told_apart() {
+        let text = r#"{"": {"a": null, "pin": true}, "a": null, "b": true}"#;
+        assert_eq!(unlogged_changes(text), ["pin"]);
+        assert_eq!(parse_exactly(text).unwrap()["a"], JSON_NULL);
+        assert!(unlogged_changes(r#"{"b": true}"#).is_empty());
     }
 
     #[test]

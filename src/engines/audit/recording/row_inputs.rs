@@ -40,8 +40,10 @@ pub struct RowInputs {
     pub entry_sql: EntrySql,
     /// The SQL type of each input, in the order of `entry_sql.inputs`. An image is `jsonb`.
     pub types: Vec<pg_sys::Oid>,
-    /// The audited columns, followed by those that name a setting.
+    /// The audited columns, followed by those that name a setting, and by the excluded ones.
     stored: Vec<StoredColumn>,
+    /// The index in `stored` of the first excluded column.
+    first_excluded: usize,
     /// For each audited column, whether it is the value of a setting, which may be a secret.
     is_setting: Vec<bool>,
     log: pg_sys::Oid,
@@ -69,10 +71,17 @@ impl RowInputs {
         let columns = &entry_sql.columns;
         let settings = SettingColumns::of(table.oid(), recording, log);
         let audited = columns.iter().map(|column| &column.name);
-        let stored: Vec<_> = audited
+        let mut stored: Vec<_> = audited
             .chain(&settings.names)
             .map(|name| catalog::stored_column(&catalog::column(table, name)))
             .collect();
+        let first_excluded = stored.len();
+        for column in catalog::columns::all(table.oid()) {
+            if recording.excludes(&column.name) && !column.is_virtual() {
+                stored.push(catalog::stored_column(&column));
+            }
+        }
+
         let are_among = |names: &[String]| {
             columns
                 .iter()
@@ -110,6 +119,7 @@ impl RowInputs {
             probes: unfit_json::probes(&entry_sql),
             is_key,
             stored,
+            first_excluded,
             entry_sql,
         }
     }
@@ -139,7 +149,7 @@ impl RowInputs {
             if has_ended {
                 return;
             }
-            let is_secret_row = self.stored.len() > audited && self.is_secret_setting(row);
+            let is_secret_row = self.first_excluded > audited && self.is_secret_setting(row);
             let is_secret = |place: usize| is_secret_row && self.is_setting[place];
             let changed: Vec<_> = (0..audited)
                 .map(|place| !is_update || !is_secret(place) && row.is_changed(place))
@@ -149,6 +159,13 @@ impl RowInputs {
             }
             if let Some(index) = self.required {
                 self.require_value(row, index);
+            }
+
+            // Like a DELETE, the UPDATE of a retention policy has a known result. Listing a column
+            // there would reveal that it had a value.
+            let mut unlogged = Vec::new();
+            if is_update && !is_retention {
+                unlogged = self.unlogged_changes(row, is_secret_row);
             }
 
             let mut largest = 0;
@@ -164,11 +181,16 @@ impl RowInputs {
                         return None::<StoredJsonb>.into();
                     }
                     let convert = |place| self.converted(row, *side, place, || &unfit);
-                    let (image, stored) = row.image(*side, &places, convert);
+                    let unlogged = match side {
+                        RowSide::Old => &[][..],
+                        RowSide::New => &unlogged,
+                    };
+                    let (image, stored) = row.image(*side, &places, unlogged, convert);
                     if stored.size() <= UNMEASURED && !variant.is_bulk {
                         return image;
                     }
-                    let (shortened, size) = self.shortened(row, *side, &places, &stored, convert);
+                    let (shortened, size) =
+                        self.shortened(row, *side, &places, unlogged, &stored, convert);
                     largest = size.max(largest);
                     shortened.unwrap_or(image)
                 }
@@ -178,11 +200,27 @@ impl RowInputs {
         });
     }
 
+    /// Returns the excluded columns that an UPDATE changed, including the value of a secret setting.
+    /// The new image lists their names, so that an undo knows that it cannot restore the whole row.
+    fn unlogged_changes(&self, row: &ChangedRow, is_secret_row: bool) -> Vec<usize> {
+        let mut places = Vec::new();
+        for place in self.first_excluded..self.stored.len() {
+            if row.is_changed(place) {
+                places.push(place);
+            }
+        }
+        if is_secret_row {
+            let values = (0..self.is_setting.len()).filter(|place| self.is_setting[*place]);
+            places.extend(values.filter(|place| row.is_changed(*place)));
+        }
+        places
+    }
+
     /// Checks whether the row is named like a secret, before or after its change. Raises an error if
     /// its value is in the primary key, which an entry cannot omit.
     fn is_secret_setting(&self, row: &ChangedRow) -> bool {
         let audited = self.is_key.len();
-        let is_secret = (audited..self.stored.len()).any(|place| {
+        let is_secret = (audited..self.first_excluded).any(|place| {
             let mut texts = [RowSide::Old, RowSide::New]
                 .into_iter()
                 .filter_map(|side| row.text(side, place));
@@ -212,6 +250,7 @@ impl RowInputs {
         row: &'r ChangedRow,
         side: RowSide,
         places: &[usize],
+        unlogged: &[usize],
         image: &StoredJsonb,
         convert: impl Fn(usize) -> Option<StoredJsonb>,
     ) -> (Option<DatumWithOid<'r>>, usize) {
@@ -245,7 +284,7 @@ impl RowInputs {
             });
             hash
         };
-        (Some(row.image(side, places, replace).0), size)
+        (Some(row.image(side, places, unlogged, replace).0), size)
     }
 
     fn require_value(&self, row: &ChangedRow, index: usize) {
