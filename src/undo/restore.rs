@@ -11,6 +11,7 @@ use super::checking::derived_consents::DerivedConsents;
 use super::checking::live_rows;
 use super::checking::replaced_parents::WrittenReferences;
 use super::checking::trees::StoredTree;
+use super::checking::trigger_values::TriggerValues;
 use super::exactness::migrations::{Migrations, TableWrites};
 use super::exactness::triggers::FiredTriggers;
 use super::exactness::{read_back, values};
@@ -27,7 +28,7 @@ use super::model::plan::UndoPlan;
 use super::model::target::{UndoTarget, WritePurpose};
 use super::model::write::{self, UndoWrite};
 use super::reading::activity::LogActivity;
-use super::reading::entries::LoggedTransaction;
+use super::reading::entries::{LoggedTransaction, Writers};
 use super::reading::{entries, log_tables, undo_calls, used_entries, waiting_entries};
 use super::writing::{missing_values, trial};
 use crate::attachment::feature::DerivedData;
@@ -125,6 +126,9 @@ pub fn restore(request: &RestoreRequest) -> String {
             let changes = audited_row.changes();
             let named = changes.iter().find(|one| one.id == request.entry);
             target.first_change = named.and_then(|one| one.moment).unwrap_or(i64::MIN);
+            let tables = log_tables::all(&layout.log);
+            let table = tables.iter().find(|one| one.includes(request.table));
+            target.added = table.map_or_else(Vec::new, |table| table.added_columns(&target));
 
             let mut findings = Findings::default();
             let values = known_values(
@@ -157,7 +161,7 @@ pub fn restore(request: &RestoreRequest) -> String {
             require_overrides(target, &key, &overrides, &mut findings);
 
             let began = transaction::clock();
-            write_checked(&mut plan, &overrides, &mut findings);
+            write_checked(&mut plan, &layout, &overrides, &mut findings);
             undo_calls::record(layout.log.table, WritePurpose::Restore, began);
             let target = &plan.targets[0];
             require_overrides(target, &key, &overrides, &mut findings);
@@ -254,17 +258,53 @@ fn review_history(
         transaction: transaction.as_ref(),
     };
     let mut migrations = Migrations::default();
-    if has_dropped_value {
-        for name in migrations.backfilled_columns(&own) {
-            require(&name, errors::migrated(&target.name, &name, "added"));
+    for name in &target.added {
+        if has_dropped_value && migrations.is_filled(&own, name, Writers::WithoutActor) {
+            require(name, errors::migrated(&target.name, name, "added"));
         }
+    }
+
+    // `access = 'password'` must not return without the password that the same UPDATE cleared.
+    for write in plan
+        .writes
+        .iter()
+        .filter(|write| write.operation == Operation::Update)
+    {
+        let keys = [target.key_text(key)].into();
+        let mut columns = write.columns.to_vec();
+        columns.retain(|name| target.columns[name].bookkeeping.is_none());
+        activity.each_change(
+            table.oid,
+            &columns,
+            Some(&keys),
+            named.moment,
+            &mut |entry, _| {
+                let is_own = entry
+                    .row_key(&target.key)
+                    .is_some_and(|key| keys.contains(&key));
+                let is_overwritten = is_own && (is_reverted || entry.id != named.id);
+                for name in entry.new.iter().flat_map(PackedRow::unlogged_changes) {
+                    if is_overwritten
+                        && target.columns.contains_key(&name)
+                        && target.misses_value_of(&name)
+                    {
+                        require(&name, errors::changed_secret(&target.name, &name));
+                    }
+                }
+            },
+        );
     }
     migrations.review(plan, &own, findings);
 }
 
 /// Writes the row, and raises an error if that restores a consent or breaks a tree. A caller who
 /// overrides `lft` or `path` has chosen the node's position, and may correct the other nodes next.
-fn write_checked(plan: &mut UndoPlan, overrides: &PackedRow, findings: &mut Findings) {
+fn write_checked(
+    plan: &mut UndoPlan,
+    layout: &EntryLayout,
+    overrides: &PackedRow,
+    findings: &mut Findings,
+) {
     let has_position = overrides.has("lft") || overrides.has("path");
     let mut tree = None;
     if !has_position {
@@ -275,7 +315,13 @@ fn write_checked(plan: &mut UndoPlan, overrides: &PackedRow, findings: &mut Find
     let consents = ConsentCheck::before_writes(plan);
 
     let triggers = FiredTriggers::of(plan);
-    read_back::write_and_verify(plan, &triggers, findings);
+    read_back::write_and_verify(
+        plan,
+        layout,
+        &triggers,
+        &mut TriggerValues::default(),
+        findings,
+    );
 
     consents.refuse_restored(plan);
     derived.refuse_unexplained(&[]);

@@ -120,11 +120,9 @@ impl Evidence {
 
         let mut deleted = HashSet::new();
         let mut add = |table: &ListedTable, entry: UndoEntry| {
-            let in_image = entry
-                .old
-                .and_then(|old| old.key_text(&key_columns[&table.oid]));
             if position_of(&entry.origin).is_none() {
-                deleted.extend(in_image.or(entry.key).map(|key| (table.oid, key)));
+                let key = entry.row_key(&key_columns[&table.oid]);
+                deleted.extend(key.map(|key| (table.oid, key)));
             }
         };
         entries::each_since(layout, &tables, start, Some(Operation::Delete), &mut add);

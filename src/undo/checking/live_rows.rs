@@ -235,7 +235,9 @@ fn compare(
         let column = &target.columns[name];
         let live = write.live.get(name);
         let may_differ = target.is_converted(name) || write.changed.iter().any(|one| one == name);
-        if column.is_computed() || !may_differ {
+        // The loss of a value in a column that was added since only needs a confirmation.
+        let is_added = target.added.iter().any(|one| one == name);
+        if column.is_computed() || !may_differ || is_added && write.operation == Operation::Delete {
             continue;
         }
 

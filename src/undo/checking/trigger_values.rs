@@ -9,7 +9,6 @@ use crate::engines::audit::Operation;
 use crate::undo::model::packed_row::PackedRow;
 use crate::undo::model::plan::UndoPlan;
 use crate::undo::model::target::{UndoRowId, UndoTarget};
-use crate::undo::model::write::{UndoWrite, by_table};
 use std::collections::HashMap;
 
 /// The values of the columns that triggers have changed in one row during the undo.
@@ -23,13 +22,6 @@ struct ChangedColumns {
 /// The changed columns, by the table and primary key of their row.
 #[derive(Default)]
 pub struct TriggerValues(HashMap<UndoRowId, ChangedColumns>);
-
-/// The rows of one table as they should be after the writes, each with its primary key.
-pub struct IntendedRows {
-    table: usize,
-    columns: Vec<String>,
-    rows: Vec<PackedRow>,
-}
 
 impl TriggerValues {
     /// Makes the planned writes of an older transaction expect the triggers' values. If a trigger has
@@ -59,52 +51,6 @@ impl TriggerValues {
         }
     }
 
-    /// Prepares for the plan's writes, which replace values and keys. Returns what they should leave
-    /// in the rows that `is_watched` selects.
-    pub fn before_writes(
-        &mut self,
-        plan: &UndoPlan,
-        is_watched: impl Fn(&UndoTarget, &UndoWrite) -> bool,
-    ) -> Vec<IntendedRows> {
-        self.follow_writes(plan);
-
-        let mut tables = Vec::new();
-        for (table, own) in by_table(&plan.writes) {
-            let target = &plan.targets[table];
-            let (inserts, updates): (Vec<_>, Vec<_>) = own
-                .iter()
-                .filter(|write| write.operation != Operation::Delete && is_watched(target, write))
-                .partition(|write| write.operation == Operation::Insert);
-            if inserts.is_empty() && updates.is_empty() {
-                continue;
-            }
-
-            let columns = plan.compared_columns(target);
-            let keys: Vec<_> = updates.iter().map(|write| &write.expected).collect();
-            let mut rows: Vec<_> = inserts.iter().map(|write| write.wanted.clone()).collect();
-            target.each_image(&keys, &columns, "", &mut |index, row| {
-                rows.push(row.with(&updates[index].wanted));
-            });
-            tables.push(IntendedRows {
-                table,
-                columns,
-                rows,
-            });
-        }
-        tables
-    }
-
-    /// Remembers where the rows differ from the result of [`Self::before_writes`].
-    pub fn after_writes(&mut self, plan: &UndoPlan, tables: &[IntendedRows]) {
-        for table in tables {
-            let target = &plan.targets[table.table];
-            let rows: Vec<_> = table.rows.iter().collect();
-            target.each_image(&rows, &table.columns, "", &mut |index, actual| {
-                self.add(target, rows[index], &actual);
-            });
-        }
-    }
-
     /// Remembers that triggers have given a row the `actual` values. `intended` has its primary key
     /// and the values that it would otherwise have.
     pub fn add(&mut self, target: &UndoTarget, intended: &PackedRow, actual: &PackedRow) {
@@ -123,7 +69,7 @@ impl TriggerValues {
     }
 
     /// Forgets the values that the writes replace, and moves the others to their rows' former keys.
-    fn follow_writes(&mut self, plan: &UndoPlan) {
+    pub fn follow_writes(&mut self, plan: &UndoPlan) {
         if self.0.is_empty() {
             return;
         }

@@ -4,11 +4,10 @@
 //! audited, and the project would return without its members. A foreign key with NO ACTION or
 //! RESTRICT counts too, because Django and Rails delete the children themselves.
 
-use crate::attachment::feature::DerivedData;
+use crate::attachment::store;
 use crate::attachment::table::Table;
-use crate::attachment::{secrets, store};
 use crate::engines::audit::scope::ListedTable;
-use crate::engines::audit::spec::{AuditLog, Recording};
+use crate::engines::audit::spec::Recording;
 use crate::engines::audit::{self, IGNORE_REFERENCES, Log, Operation, name_list, table_name};
 use crate::error::undo as errors;
 use crate::pg::catalog::constraints::KeyAction;
@@ -16,7 +15,6 @@ use crate::pg::catalog::lookup;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::text::generic_key;
-use crate::text::secret::words;
 use crate::text::table_name::spells_table;
 use crate::undo::model::catalog::Catalog;
 use crate::undo::model::findings::Findings;
@@ -106,10 +104,10 @@ impl ChildSearch<'_> {
             }
 
             for (child, on_delete) in children {
-                if self.is_audited(child) || is_exempt(self.catalog, child) {
+                if self.is_audited(child) || self.catalog.is_filled_by_extension(child) {
                     continue;
                 }
-                if store::has::<Recording>(child) || !audit::is_skipped(child) {
+                if !self.catalog.is_skipped(child) {
                     found.insert(table_name(child));
                 }
                 if on_delete != KeyAction::Reset && !parents.contains(&child) {
@@ -159,24 +157,4 @@ impl ChildSearch<'_> {
         };
         is_complete(&self.audited) || attempt_unless_locked(in_other_log) == Ok(true)
     }
-}
-
-/// Checks for a table that the extension itself fills, or that has sessions or tokens.
-pub fn is_exempt(catalog: &Catalog, table: Oid) -> bool {
-    let is_filled = |one: &DerivedData| match *one {
-        DerivedData::SideTable(own) | DerivedData::Rows { table: own, .. } => own == table,
-        DerivedData::Column(..) => false,
-    };
-    store::has::<AuditLog>(table) || catalog.derived.iter().any(is_filled) || has_sessions(table)
-}
-
-/// Checks for a table of sessions or tokens, whose loss only signs the user out. The loss of
-/// `credentials` or `authenticators` would remove a second factor.
-fn has_sessions(table: Oid) -> bool {
-    Table::of(table).is_some_and(|table| {
-        let name = words(&table.name.relation).concat();
-        secrets::table_looks_secret(&table)
-            && !name.contains("credential")
-            && !name.contains("authenticator")
-    })
 }

@@ -3,7 +3,8 @@
 //! A private album is deleted. A migration then adds `visibility DEFAULT 'public'`, and fills it from
 //! `is_private`, so the album would return as public. Such a *backfill* is recognized as an UPDATE
 //! without an actor. The log cannot show which columns it has read, so it also concerns each undone
-//! UPDATE: `is_private` would return, and `visibility` would stay public.
+//! UPDATE: `is_private` would return, and `visibility` would stay public. For a row to restore or to
+//! remove, an UPDATE with an actor counts too, because an application may fill the column on demand.
 //!
 //! Another migration makes `tasks.owner_id` reference `members` instead of `users`, so a restored
 //! task would belong to whichever member has the user's id. The log does not record foreign keys,
@@ -23,7 +24,7 @@ use crate::undo::model::foreign_key::{TargetForeignKey, new_parent};
 use crate::undo::model::plan::UndoPlan;
 use crate::undo::model::target::{UndoTarget, WritePurpose};
 use crate::undo::model::write::UndoWrite;
-use crate::undo::reading::entries::{self, LoggedTransaction};
+use crate::undo::reading::entries::{self, LoggedTransaction, Writers};
 use pgrx::pg_sys::{Oid, TransactionId};
 use std::collections::HashMap;
 
@@ -39,7 +40,7 @@ WHERE c.oid = $1 LIMIT 1";
 /// Caches its searches for a call that undoes several transactions.
 #[derive(Default)]
 pub struct Migrations {
-    backfills: HashMap<(Oid, String), bool>,
+    backfills: HashMap<(Oid, String, Writers), bool>,
     creators: HashMap<Oid, Option<[TransactionId; 3]>>,
     has_other_parent: HashMap<Oid, bool>,
 }
@@ -53,26 +54,55 @@ pub struct TableWrites<'a> {
     pub transaction: Option<&'a LoggedTransaction>,
 }
 
+impl TableWrites<'_> {
+    fn has_update(&self, column: &str, unchanged: &[String], writers: Writers) -> bool {
+        let since = self.target.first_change;
+        entries::has_update(self.log, self.table, column, unchanged, writers, since)
+    }
+}
+
 impl Migrations {
     /// Call this before the writes run.
     pub fn review(&mut self, plan: &UndoPlan, own: &TableWrites, findings: &mut Findings) {
-        let TableWrites { target, writes, .. } = *own;
-        let is_outdated = |write: &&UndoWrite| {
-            write.operation != Operation::Delete && !write.only_touches(target)
-        };
-        let outdated = writes.iter().filter(is_outdated);
-        if outdated.clone().next().is_some() {
-            let mut names = self.backfilled_columns(own);
-            if target.purpose == WritePurpose::Restore && writes[0].operation == Operation::Update {
-                names.retain(|name| was_filled_alone(own, name));
+        let TableWrites {
+            table,
+            target,
+            writes,
+            ..
+        } = *own;
+        for write in writes.iter().filter(|write| !write.only_touches(target)) {
+            for name in &target.added {
+                let is_outdated = match write.operation {
+                    Operation::Update => {
+                        self.is_filled(own, name, Writers::WithoutActor)
+                            && (target.purpose == WritePurpose::Revert
+                                || was_filled_alone(own, name))
+                    }
+                    // The log has the initial value, so the row itself shows whether it was edited.
+                    _ if write.expected.has(name) => write.changed.contains(name),
+                    _ => self.is_filled(own, name, Writers::Anyone),
+                };
+                if is_outdated && write.operation == Operation::Delete {
+                    let inexact =
+                        findings.inexact(table.oid, errors::later_column(&target.name, name));
+                    inexact.also_if_removed().add_writes(target, [write]);
+                } else if is_outdated {
+                    findings.in_writes(
+                        target,
+                        name,
+                        [write],
+                        errors::migrated(&target.name, name, "added"),
+                    );
+                }
             }
-            for name in names {
-                let report = errors::migrated(&target.name, &name, "added");
-                findings
-                    .inexact(target.table.oid, report)
-                    .in_column(&name)
-                    .add_writes(target, outdated.clone());
-            }
+        }
+
+        // An undo is refused after any other gap, and `restore_row` has its own rules.
+        if target.purpose == WritePurpose::Revert
+            && let Some(reason) = table.gap_since(Some(target.first_change))
+        {
+            let inexact = findings.inexact(table.oid, errors::paused(&target.name, &reason));
+            inexact.also_if_removed().add_writes(target, writes);
         }
 
         for key in &plan.keys {
@@ -83,32 +113,18 @@ impl Migrations {
                 let columns = &key.child_columns;
                 let parent = table_name(key.constraint.referenced);
                 let report = errors::other_parent_table(&target.name, &columns.join(", "), &parent);
-                findings
-                    .inexact(target.table.oid, report)
-                    .in_column(&columns[0])
-                    .add_writes(target, referencing);
+                findings.in_writes(target, &columns[0], referencing, report);
             }
         }
     }
 
-    /// Returns the columns that were added after the undone change, and then filled.
-    pub fn backfilled_columns(&mut self, own: &TableWrites) -> Vec<String> {
-        let TableWrites {
-            log, table, target, ..
-        } = *own;
-        let mut names = target.audited();
-        names.retain(|name| {
-            let search = || entries::has_backfill(log, table, name, &[], target.first_change);
-            // A column that has replaced another was filled from that one, and is checked as converted.
-            target.is_restored_exactly(name)
-                && !target.is_converted(name)
-                && !table.timeline().columns.existed(name, target.first_change)
-                && *self
-                    .backfills
-                    .entry((table.oid, name.clone()))
-                    .or_insert_with(search)
-        });
-        names
+    /// Checks whether an UPDATE by `writers` has changed the added column `name` in any row.
+    pub fn is_filled(&mut self, own: &TableWrites, name: &str, writers: Writers) -> bool {
+        let search = || own.has_update(name, &[], writers);
+        let known = self
+            .backfills
+            .entry((own.table.oid, name.to_owned(), writers));
+        *known.or_insert_with(search)
     }
 
     /// Checks whether the key was created after the undone transaction, unless it was evidently only
@@ -138,10 +154,8 @@ impl Migrations {
             return false;
         }
 
-        let TableWrites {
-            log, table, target, ..
-        } = *own;
-        let columns = &table.timeline().columns;
+        let target = own.target;
+        let columns = &own.table.timeline().columns;
         if !key
             .child_columns
             .iter()
@@ -150,8 +164,7 @@ impl Migrations {
             return false;
         }
         let search = || {
-            let is_rewritten =
-                |name: &String| entries::has_backfill(log, table, name, &[], target.first_change);
+            let is_rewritten = |name: &String| own.has_update(name, &[], Writers::WithoutActor);
             let is_plausible = is_named_after_parent(key) || has_reference(target, key);
             !is_plausible || key.child_columns.iter().any(is_rewritten)
         };
@@ -162,16 +175,14 @@ impl Migrations {
 /// Checks whether an UPDATE that filled the added column `name` changed none of the older columns.
 /// Any other is an edit by a program that sets no actor, and `restore_row` keeps such a value.
 fn was_filled_alone(own: &TableWrites, name: &str) -> bool {
-    let TableWrites {
-        log, table, target, ..
-    } = *own;
+    let target = own.target;
     let mut older = target.audited();
     older.retain(|one| {
         target.is_restored_exactly(one)
             && target.columns[one].bookkeeping.is_none()
-            && table.timeline().columns.existed(one, target.first_change)
+            && !target.added.contains(one)
     });
-    entries::has_backfill(log, table, name, &older, target.first_change)
+    own.has_update(name, &older, Writers::WithoutActor)
 }
 
 fn is_named_after_parent(key: &TargetForeignKey) -> bool {

@@ -3,18 +3,20 @@
 //! A *write* is the INSERT, UPDATE or DELETE that reverts one row. A *bookkeeping* column, such as
 //! `updated_at`, only stores when or how often a row was saved. Rows are read as the table's owner.
 
+use super::own_entries::OwnEntries;
 use super::triggers::FiredTriggers;
-use super::unaudited_writes::ChangedRowCounts;
+use super::unaudited_writes;
 use crate::engines::audit::Operation;
+use crate::engines::audit::layout::EntryLayout;
 use crate::engines::person::starts::marks;
 use crate::error::{self, undo as errors};
 use crate::pg::violation_advice::with_advice;
 use crate::undo::checking::live_rows;
+use crate::undo::checking::trigger_values::TriggerValues;
 use crate::undo::guards;
 use crate::undo::model::column::{Bookkeeping, is_named_like_save_time};
 use crate::undo::model::comparison::has_value;
 use crate::undo::model::findings::Findings;
-use crate::undo::model::keyless;
 use crate::undo::model::packed_row::PackedRow;
 use crate::undo::model::plan::UndoPlan;
 use crate::undo::model::target::{UndoTarget, WritePurpose};
@@ -25,60 +27,47 @@ use pgrx::pg_sys;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
+/// Adds to `values` those that triggers have changed.
 pub fn write_and_verify(
     plan: &mut UndoPlan,
+    layout: &EntryLayout,
     triggers: &FiredTriggers,
+    values: &mut TriggerValues,
     findings: &mut Findings,
 ) -> WriteResult {
-    // Rows without a primary key cannot be read back. Count the rows with the restored values
-    // before and after the writes instead: each INSERT must add one.
-    let count_equal = |target: &UndoTarget, own: &[UndoWrite]| {
-        let count = || keyless::count(target, own, |_, column| column.bookkeeping.is_none());
-        target.key.is_empty().then(count)
-    };
-    let counts: Vec<_> = by_table(&plan.writes)
-        .map(|(table, own)| count_equal(&plan.targets[table], own))
-        .collect();
-    let checksums = triggers.unwritten_checksums(plan, |write| &write.expected);
+    values.follow_writes(plan);
+    let hint = triggers.hint();
+    let has_keyless = by_table(&plan.writes).any(|(table, _)| plan.targets[table].key.is_empty());
+    let own_entries =
+        (hint.is_some() || has_keyless).then(|| OwnEntries::before_writes(layout, plan));
 
     // A violation that was not predicted can come from a trigger, such as one that gives a restored
     // user default settings before her own are restored.
-    let result = match triggers.hint() {
-        Some(hint) => {
-            let changed_rows = ChangedRowCounts::read();
-            let result = with_advice(&hint, || writer::write(plan));
-            changed_rows.review(plan, findings);
-            result
-        }
+    let result = match hint {
+        Some(hint) => with_advice(&hint, || {
+            let write = writer::write_and_correct_counts;
+            unaudited_writes::watch(plan, layout.log.table, triggers, findings, write)
+        }),
         None => writer::write(plan),
     };
     if !result.over_limit.is_empty() {
         return result;
     }
 
-    for ((table, own), before) in by_table(&plan.writes).zip(counts) {
+    for (table, own) in by_table(&plan.writes) {
         let target = &plan.targets[table];
-        match before {
-            None => read_back(target, own, triggers, findings),
-            Some(before) if count_equal(target, own) >= Some(before + own.len()) => {
-                triggers.find_keyless_stamps(target, own, findings)
-            }
-            Some(_) => {
-                let report = errors::changed_by_trigger(&target.name);
-                findings
-                    .inexact(target.table.oid, report)
-                    .by_trigger()
-                    .add_writes(target, own);
-            }
+        if !target.key.is_empty() {
+            read_back(target, own, triggers, values, findings);
         }
-
         if guards::has_people(&plan.catalog.attachments, target.table.oid) {
             let restored = own.iter().filter(|one| one.operation == Operation::Insert);
             let ids = restored.map(|one| target.key_text(one.row()));
             marks::cancel_for_restored(&target.relatives, ids.collect());
         }
     }
-    triggers.find_unwritten_changes(plan, &checksums, findings);
+    if let Some(entries) = own_entries {
+        entries.compare(plan, values, findings);
+    }
     result
 }
 
@@ -90,6 +79,7 @@ fn read_back(
     target: &UndoTarget,
     writes: &[UndoWrite],
     triggers: &FiredTriggers,
+    values: &mut TriggerValues,
     findings: &mut Findings,
 ) {
     let mut columns = BTreeSet::from_iter(&target.key);
@@ -170,6 +160,9 @@ fn read_back(
                 && column.base_type != pg_sys::TSVECTOROID
                 && (is_exact || !has_value(target, &row, name, value));
             blame_row_security(write, differs && is_untouched);
+            if differs && target.is_restored_exactly(name) {
+                values.add(target, &write.wanted, &row.filter(|other, _| other == name));
+            }
             if write.possible_conflicts.iter().any(|one| one == name)
                 || differs && column.bookkeeping == Some(Bookkeeping::TriggerTime)
             {
@@ -185,11 +178,8 @@ fn read_back(
         changed.entry(name).or_default().extend(others);
     }
     for (name, writes) in changed.into_iter().filter(|(_, writes)| !writes.is_empty()) {
-        let report = errors::set_by_trigger(&target.name, name);
         findings
-            .inexact(target.table.oid, report)
-            .by_trigger()
-            .in_column(name)
+            .set_by_trigger(target, name)
             .add_writes(target, writes);
     }
 }

@@ -12,6 +12,7 @@
 
 use crate::engines::audit::{Operation, table_name};
 use crate::error::undo as errors;
+use crate::pg::catalog::constraints;
 use crate::undo::checking::staying::StayingRows;
 use crate::undo::model::column::is_hash;
 use crate::undo::model::findings::Findings;
@@ -35,7 +36,6 @@ pub struct WrittenRows(HashMap<Oid, WrittenTable>);
 
 #[derive(Default)]
 struct WrittenTable {
-    key: Vec<String>,
     /// The columns in which a restored row equals its original.
     exact_columns: Vec<String>,
     jsonb_columns: Vec<String>,
@@ -57,7 +57,6 @@ impl WrittenRows {
                 continue;
             }
             let table = self.0.entry(target.table.oid).or_default();
-            table.key = target.key.clone();
             table.exact_columns = target.columns.keys().cloned().collect();
             table.exact_columns.retain(|name| {
                 target.is_restored_exactly(name) && !plan.is_nulled_with_parent(index, name)
@@ -95,7 +94,12 @@ impl WrittenRows {
     pub fn review(&self, log: &LogActivity, staying: &mut StayingRows, findings: &mut Findings) {
         for (oid, table) in &self.0 {
             let mut rows = Vec::new();
-            for (key, history) in table.histories(*oid, log) {
+            let keys = table.rows.keys().cloned().collect();
+            let columns = table
+                .rows
+                .values()
+                .flat_map(|row| table.written_columns(row));
+            for (key, history) in RowHistory::read(*oid, &keys, columns.collect(), log) {
                 let row = &table.rows[&key];
                 let mut columns: Vec<_> = table.written_columns(row).cloned().collect();
                 columns.sort();
@@ -138,55 +142,10 @@ impl WrittenRow {
 }
 
 impl WrittenTable {
-    /// Returns the histories of the rows that others have changed too. It reads the log twice, so
-    /// that the entries of all other rows need not be held in memory.
-    fn histories(&self, table: Oid, log: &LogActivity) -> Vec<(String, RowHistory)> {
-        let mut columns = BTreeSet::new();
-        for row in self.rows.values() {
-            columns.extend(self.written_columns(row));
-        }
-        let columns: Vec<_> = columns.into_iter().cloned().collect();
-        let read = |keys: &HashSet<String>, take: &mut dyn FnMut(String, SourcedEntry)| {
-            let mut with_key = |entry, source| {
-                if let Some(key) = self.key_of(&entry).filter(|key| keys.contains(key)) {
-                    take(key, (entry, source));
-                }
-            };
-            if !keys.is_empty() {
-                log.each_change(table, &columns, Some(keys), log.since, &mut with_key);
-            }
-        };
-
-        let mut changed = HashSet::new();
-        read(
-            &self.rows.keys().cloned().collect(),
-            &mut |key, (_, source)| {
-                if source == ChangeSource::Other {
-                    changed.insert(key);
-                }
-            },
-        );
-        let mut entries = HashMap::<_, Vec<_>>::new();
-        read(&changed, &mut |key, entry| {
-            entries.entry(key).or_default().push(entry)
-        });
-        entries
-            .into_iter()
-            .map(|(key, own)| (key, RowHistory::of(own, log)))
-            .collect()
-    }
-
     fn written_columns<'a>(&'a self, row: &'a WrittenRow) -> impl Iterator<Item = &'a String> {
         let whole_row = self.exact_columns.iter();
         let whole_row = whole_row.filter(|_| row.is_inserted_or_deleted);
         row.updated_columns.iter().chain(whole_row)
-    }
-
-    /// An entry that logs only the changed columns has no key in its old and new row.
-    fn key_of(&self, entry: &UndoEntry) -> Option<String> {
-        let in_image = |image: &PackedRow| image.key_text(&self.key);
-        let mut images = entry.old.iter().chain(&entry.new);
-        images.find_map(in_image).or_else(|| entry.key.clone())
     }
 
     /// Lets the column stay if it had its original value in between. Returns whether it had only
@@ -288,7 +247,7 @@ impl WrittenTable {
 type SourcedEntry = (UndoEntry, ChangeSource);
 
 /// The states of one row, as far as the log has their columns. `None` means that it did not exist.
-struct RowHistory {
+pub struct RowHistory {
     original: Option<PackedRow>,
     after_request: Option<PackedRow>,
     /// The later states, each with whether an undo wrote it. Of any other transaction, only the last
@@ -299,6 +258,60 @@ struct RowHistory {
 }
 
 impl RowHistory {
+    /// Returns the histories of those rows among `keys` whose `columns` others have changed too. It
+    /// reads the log twice, so that the entries of all other rows need not be held in memory.
+    pub fn read(
+        table: Oid,
+        keys: &HashSet<String>,
+        columns: BTreeSet<&String>,
+        log: &LogActivity,
+    ) -> HashMap<String, RowHistory> {
+        let key_columns = constraints::key_columns(table);
+        let columns: Vec<_> = columns.into_iter().cloned().collect();
+        let read = |keys: &HashSet<String>, take: &mut dyn FnMut(String, SourcedEntry)| {
+            let mut with_key = |entry: UndoEntry, source| {
+                if let Some(key) = entry.row_key(&key_columns).filter(|key| keys.contains(key)) {
+                    take(key, (entry, source));
+                }
+            };
+            if !keys.is_empty() {
+                log.each_change(table, &columns, Some(keys), log.since, &mut with_key);
+            }
+        };
+
+        let mut changed = HashSet::new();
+        read(keys, &mut |key, (_, source)| {
+            if source == ChangeSource::Other {
+                changed.insert(key);
+            }
+        });
+        let mut entries = HashMap::<_, Vec<_>>::new();
+        read(&changed, &mut |key, entry| {
+            entries.entry(key).or_default().push(entry)
+        });
+        entries
+            .into_iter()
+            .map(|(key, own)| (key, RowHistory::of(own, log)))
+            .collect()
+    }
+
+    /// Checks whether an undo has given the column its original value, or changed its JSON object.
+    /// The undo of a later change only returns to an earlier state, and does not count.
+    pub fn was_undone(&self, name: &str) -> bool {
+        let value = |row: &Option<PackedRow>| Some(row.as_ref()?.get(name)?.to_owned());
+        let later = self
+            .later
+            .iter()
+            .map(|(row, is_undo)| ((value(row), *is_undo), *is_undo));
+        let first = (value(&self.after_request), false);
+        let states = surviving(first, later, |one, other| one.0 == other.0);
+        states.into_iter().any(|(state, is_undo)| {
+            is_undo
+                && (state == value(&self.original)
+                    || state.is_some_and(|json| json.starts_with('{')))
+        })
+    }
+
     fn of(mut entries: Vec<SourcedEntry>, log: &LogActivity) -> RowHistory {
         entries.sort_by_cached_key(|(entry, _)| EntryPosition::of(entry));
         let is_undone = |(_, source): &SourcedEntry| *source == ChangeSource::Undone;

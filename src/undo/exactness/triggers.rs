@@ -10,19 +10,10 @@ use crate::engines::audit::{Operation, table_name};
 use crate::error::undo as errors;
 use crate::pg::catalog::quote_ident;
 use crate::pg::catalog::triggers::{self, ApplicationTrigger};
-use crate::undo::model::column::{Bookkeeping, is_named_like_save_time};
 use crate::undo::model::findings::Findings;
-use crate::undo::model::keyless;
-use crate::undo::model::packed_row::PackedRow;
 use crate::undo::model::plan::UndoPlan;
-use crate::undo::model::target::UndoTarget;
 use crate::undo::model::write::{UndoWrite, by_table};
 use pgrx::pg_sys::{self, Oid, panic::ErrorReport};
-use std::collections::BTreeMap;
-use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
-
-/// A checksum for each target's index and column.
-type Checksums = BTreeMap<(usize, String), u64>;
 
 /// The application's triggers that some writes can fire.
 #[derive(Default)]
@@ -62,13 +53,18 @@ impl FiredTriggers {
             fired.extend(triggers::fired_by(&plan.targets[table].relatives, events));
         }
         let mut fired = FiredTriggers(fired);
-        let parents = triggers::fired_by(&rollup_parents(plan), pg_sys::TRIGGER_TYPE_UPDATE);
-        fired.add(FiredTriggers(parents));
+        let cascading = plan.keys.iter().filter(|key| plan.cascades(key));
+        let mut updated = rollup_parents(plan);
+        updated.extend(cascading.map(|key| key.constraint.table));
+        fired.add(FiredTriggers(triggers::fired_by(
+            &updated,
+            pg_sys::TRIGGER_TYPE_UPDATE,
+        )));
         fired
     }
 
-    pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+    pub fn includes_table(&self, table: Oid) -> bool {
+        self.0.iter().any(|trigger| trigger.table == table)
     }
 
     pub fn add(&mut self, other: FiredTriggers) {
@@ -120,90 +116,5 @@ impl FiredTriggers {
             Some(hint) => report.set_hint(hint),
             None => report,
         }
-    }
-
-    /// Reports each timestamp that differs in the restored rows of a table without a primary
-    /// key. The caller has verified their other columns.
-    pub fn find_keyless_stamps(
-        &self,
-        target: &UndoTarget,
-        writes: &[UndoWrite],
-        findings: &mut Findings,
-    ) {
-        for (stamp, column) in &target.columns {
-            if self.0.is_empty()
-                || column.bookkeeping != Some(Bookkeeping::TriggerTime)
-                || is_named_like_save_time(stamp)
-            {
-                continue;
-            }
-            let restored = keyless::count(target, writes, |name, column| {
-                name == stamp || column.bookkeeping.is_none()
-            });
-            if restored < writes.len() {
-                let report = errors::set_by_trigger(&target.name, stamp);
-                findings
-                    .inexact(target.table.oid, report)
-                    .by_trigger()
-                    .add_writes(target, writes);
-            }
-        }
-    }
-
-    /// Reports the columns whose [`Self::unwritten_checksums`] differ from those `before` the writes.
-    pub fn find_unwritten_changes(
-        &self,
-        plan: &UndoPlan,
-        before: &Checksums,
-        findings: &mut Findings,
-    ) {
-        for (column, checksum) in self.unwritten_checksums(plan, |write| &write.wanted) {
-            if before.get(&column) != Some(&checksum) {
-                let (table, name) = column;
-                let target = &plan.targets[table];
-                let is_update =
-                    |one: &&UndoWrite| one.table == table && one.operation == Operation::Update;
-                let report = errors::set_by_trigger(&target.name, &name);
-                let inexact = findings.inexact(target.table.oid, report);
-                inexact
-                    .by_trigger()
-                    .in_column(&name)
-                    .add_writes(target, plan.writes.iter().filter(is_update));
-            }
-        }
-    }
-
-    /// Returns a checksum for each column, over the updated rows whose UPDATE
-    /// does not set that column. If it differs after the writes, a trigger has changed the column.
-    /// `key` selects a row's primary key before or after its write.
-    pub fn unwritten_checksums(
-        &self,
-        plan: &UndoPlan,
-        key: fn(&UndoWrite) -> &PackedRow,
-    ) -> Checksums {
-        let mut checksums = BTreeMap::new();
-        if self.0.is_empty() {
-            return checksums;
-        }
-
-        let hasher = BuildHasherDefault::<DefaultHasher>::default();
-        for (table, own) in by_table(&plan.writes) {
-            let target = &plan.targets[table];
-            let mut columns = plan.compared_columns(target);
-            columns.retain(|name| !target.columns[name].may_count_saves());
-            let is_update = |write: &&UndoWrite| write.operation == Operation::Update;
-            let updates: Vec<_> = own.iter().filter(is_update).collect();
-            let keys: Vec<_> = updates.iter().map(|write| key(write)).collect();
-
-            target.each_image(&keys, &columns, "", &mut |index, row| {
-                for name in &columns {
-                    if !updates[index].columns.contains(name) {
-                        let checksum = checksums.entry((table, name.clone())).or_default();
-                        *checksum ^= hasher.hash_one((index, row.get(name)));
-                    }
-                }
-            });
-        }
-        checksums
     }
 }

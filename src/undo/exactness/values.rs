@@ -3,28 +3,20 @@
 //! An *excluded* column, such as a password, is omitted from the audit log. `overrides` are the
 //! values that the caller of `restore_row` supplied.
 
-use crate::attachment::secrets;
 use crate::engines::audit::Operation;
 use crate::engines::audit::image::plain_text;
 use crate::engines::audit::version::RowVersion;
 use crate::error::undo as errors;
-use crate::pg::catalog::types::PgType;
 use crate::pg::query;
-use crate::text::secret::{is_ambiguous_name, words};
 use crate::undo::model::findings::{Findings, Warnings};
 use crate::undo::model::packed_row::PackedRow;
-use crate::undo::model::target::UndoTarget;
+use crate::undo::model::target::{UndoTarget, WritePurpose};
 use crate::undo::model::write::UndoWrite;
 use pgrx::pg_sys;
 use std::collections::HashSet;
 
 const MISSING_OBJECTS: &str = "
 SELECT id FROM unnest($1) id WHERE NOT EXISTS (SELECT FROM pg_largeobject_metadata WHERE oid = id::oid)";
-
-/// The words of a secret's name that unrelated columns have too, such as `sort_key` or `email`.
-const COMMON_WORDS: [&str; 9] = [
-    "access", "api", "code", "email", "hash", "id", "key", "login", "user",
-];
 
 /// Reviews the `writes` of one table.
 pub fn review(
@@ -46,20 +38,9 @@ pub fn review(
         }
 
         if column.is_excluded {
-            if inserts.clone().any(|write| write.wanted.has(name)) {
-                findings
-                    .warnings
-                    .add(errors::random_taken(&target.name, name));
-            } else if inserts.clone().next().is_some() && may_be_secret(target, name) {
-                let report = errors::lost_secret(&target.name, name);
-                findings
-                    .inexact(target.table.oid, report)
-                    .in_column(name)
-                    .add_writes(target, inserts.clone());
-            }
-            if has_update && is_secret(target, name) {
+            review_excluded(target, name, inserts.clone().collect(), findings);
+            if has_update && target.is_secret(name) {
                 kept_secrets.push(name.as_str());
-                find_changed_secret(target, name, writes, findings);
             }
             continue;
         }
@@ -105,7 +86,7 @@ pub fn review_reinserted(target: &UndoTarget, findings: &mut Findings) {
         return;
     }
     for (name, column) in &target.columns {
-        if column.is_excluded && !column.is_computed() && may_be_secret(target, name) {
+        if column.is_excluded && target.misses_value_of(name) {
             let keys = target.reinserted.iter().map(|key| target.result_key(key));
             findings
                 .inexact(target.table.oid, errors::lost_secret(&target.name, name))
@@ -115,69 +96,37 @@ pub fn review_reinserted(target: &UndoTarget, findings: &mut Findings) {
     }
 }
 
-/// Reports the UPDATEs that probably changed the excluded column `secret` too. The log has no trace
-/// of that, but another column can tell: `twofactor_enabled` for `twofactor_secret`, and
-/// `is_protected` or `access = 'password'` for `password`.
-fn find_changed_secret(
+/// Reviews the `writes` that lack the value of column `name`. A required string has got a random
+/// value by now, which `restore_row` accepts, because it cannot ask for a confirmation.
+fn review_excluded(
     target: &UndoTarget,
-    secret: &str,
-    writes: &[UndoWrite],
+    name: &String,
+    mut writes: Vec<&UndoWrite>,
     findings: &mut Findings,
 ) {
-    let table_words = words(&target.name);
-    let mut own_words = words(secret);
-    // Some schemas begin each column with the table's name, as in `user_password` and `user_email`.
-    own_words.retain(|word| {
-        !COMMON_WORDS.contains(&word.as_str())
-            && !table_words.iter().any(|one| one.starts_with(word))
-    });
-    let is_related = |word: &String| own_words.contains(word) || word == "protected";
-    let mut related = target.audited();
-    related.retain(|name| words(name).iter().any(is_related));
-
-    for write in writes
-        .iter()
-        .filter(|one| one.operation == Operation::Update)
-    {
-        pgrx::check_for_interrupts();
-        let tells = |name: &&String| {
-            let value = write.wanted.get(name).unwrap_or_default().trim_matches('"');
-            related.contains(name)
-                || own_words
-                    .iter()
-                    .any(|word| word.eq_ignore_ascii_case(value))
-        };
-        if let Some(name) = write.columns.iter().find(tells) {
-            findings
-                .inexact(
-                    target.table.oid,
-                    errors::changed_secret(&target.name, secret, name),
-                )
-                .in_column(secret)
-                .add_writes(target, [write]);
-        }
+    if writes.iter().any(|write| write.wanted.has(name)) {
+        findings
+            .warnings
+            .add(errors::random_taken(&target.name, name));
     }
-}
-
-/// Checks whether an excluded column can be a secret. Owners exclude those whose names do not show
-/// it, such as `pin`, so only the type can rule that out: a number, a boolean, a time or a `tsvector`.
-fn may_be_secret(target: &UndoTarget, name: &String) -> bool {
-    let base_type = target.columns[name].base_type;
-    let is_harmless =
-        b"NBDT".contains(&PgType::of(base_type).category) || base_type == pg_sys::TSVECTOROID;
-    !is_harmless || is_secret(target, name)
-}
-
-/// Checks whether an excluded column is named like a secret.
-fn is_secret(target: &UndoTarget, name: &String) -> bool {
-    is_ambiguous_name(name) || secrets::suspects(target.table.oid, &[]).contains(name)
+    if target.purpose == WritePurpose::Restore {
+        writes.retain(|write| !write.wanted.has(name));
+    }
+    if !writes.is_empty() && target.misses_value_of(name) {
+        findings.in_writes(
+            target,
+            name,
+            writes,
+            errors::lost_secret(&target.name, name),
+        );
+    }
 }
 
 /// Reviews the column `name` of a table of settings, which counts as excluded in secret rows. Returns
 /// whether an UPDATE leaves such a secret as it is.
 fn review_setting(
     target: &UndoTarget,
-    name: &str,
+    name: &String,
     writes: &[UndoWrite],
     findings: &mut Findings,
 ) -> bool {
@@ -191,26 +140,14 @@ fn review_setting(
         let mut names = target.settings.names.iter();
         let is_renamed = names.any(|one| write.columns.contains(one));
         match (write.operation, write.wanted.has(name)) {
-            (Operation::Insert, true) => findings
-                .warnings
-                .add(errors::random_taken(&target.name, name)),
-            (Operation::Insert, false) => lost.push(write),
+            (Operation::Insert, _) => lost.push(write),
             // The value may have changed together with the setting's name.
             (Operation::Update, false) if is_renamed => lost.push(write),
             (Operation::Update, false) => keeps_secret = true,
             _ => (),
         }
     }
-    if !lost.is_empty() {
-        let report = errors::lost_value(
-            &target.name,
-            &format!("the log omits column \"{name}\" of a setting that is a secret"),
-        );
-        findings
-            .inexact(target.table.oid, report)
-            .in_column(name)
-            .add_writes(target, lost);
-    }
+    review_excluded(target, name, lost, findings);
     keeps_secret
 }
 
@@ -228,10 +165,7 @@ fn find_lost_objects(
     writes.retain(|write| id(write).is_some_and(|id| missing.contains(&id)));
     if !writes.is_empty() {
         let report = errors::large_object(&target.name, name);
-        findings
-            .inexact(target.table.oid, report)
-            .in_column(name)
-            .add_writes(target, writes);
+        findings.in_writes(target, name, writes, report);
     }
 }
 

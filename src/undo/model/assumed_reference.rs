@@ -19,12 +19,12 @@ use crate::engines::audit::scope::ListedTable;
 use crate::engines::audit::{self, IGNORE_REFERENCES, has_pseudonym, name_list};
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::types::PgType;
-use crate::pg::catalog::{self, Column, columns, constraints};
+use crate::pg::catalog::{self, Column, column_value, columns, constraints};
 use crate::pg::claims;
 use crate::text::generic_key::{self, CONTENT_TYPES, is_content_type_of, is_type_of};
 use crate::text::secret::words_with_digits;
 use crate::text::table_name::{spellings, spells_table};
-use pgrx::pg_sys::{INT8OID, Oid, TEXTOID, UUIDOID};
+use pgrx::pg_sys::{self, INT8OID, Oid, TEXTOID, UUIDOID};
 use std::cell::{OnceCell, RefCell};
 use std::cmp::Reverse;
 use std::collections::HashMap;
@@ -60,6 +60,8 @@ pub struct ParentTable {
     name: String,
     pub key: String,
     key_type: Oid,
+    /// The key's base type and its modifier, which limit its values.
+    exact_type: (Oid, i32),
 }
 
 impl AssumedReference {
@@ -72,6 +74,9 @@ impl AssumedReference {
             INT8OID => plain_text(id).parse::<i64>().ok()?.to_string(),
             _ => format!("\"{}\"", claims::uuid(&plain_text(id))?),
         };
+        if !parent.can_hold(&id) {
+            return None;
+        }
         Some((parent.oid, PackedRow::from_iter([(&parent.key, id)])))
     }
 
@@ -101,6 +106,30 @@ impl AssumedReference {
 }
 
 impl ParentTable {
+    /// Checks whether the key can have the JSON value `id`. Looking up a `telegram_user_id` of ten
+    /// digits in `users.id integer` would fail.
+    fn can_hold(&self, id: &str) -> bool {
+        let (base_type, modifier) = self.exact_type;
+        let limit = modifier - pg_sys::VARHDRSZ;
+        match base_type {
+            pg_sys::INT2OID => id.parse::<i16>().is_ok(),
+            pg_sys::INT4OID => id.parse::<i32>().is_ok(),
+            _ if limit < 0 => true,
+            pg_sys::VARCHAROID | pg_sys::BPCHAROID => {
+                plain_text(id).chars().count() <= limit as usize
+            }
+            // The precision is in the modifier's upper half, and the scale in its lower one.
+            pg_sys::NUMERICOID => {
+                let digits = id
+                    .trim_start_matches(['-', '0'])
+                    .bytes()
+                    .take_while(u8::is_ascii_digit);
+                digits.count() as i32 <= (limit >> 16) - (limit & 0x3ff)
+            }
+            _ => true,
+        }
+    }
+
     /// Checks the type of a polymorphic or declared id, which may be text for any key.
     fn accepts(&self, id_type: Oid) -> bool {
         self.key_type == id_type
@@ -318,10 +347,12 @@ impl AuditedSchema {
     fn parents(&self) -> &[Rc<ParentTable>] {
         let describe = |(oid, name): &(Oid, String)| {
             let key = constraints::single_key_column(*oid)?;
+            let column = columns::named(*oid, &key)?;
             Some(Rc::new(ParentTable {
                 oid: *oid,
                 name: name.clone(),
-                key_type: comparable_type(&columns::named(*oid, &key)?),
+                key_type: comparable_type(&column),
+                exact_type: column_value::base_type(column.type_oid, column.type_mod),
                 key,
             }))
         };

@@ -11,7 +11,8 @@ use super::unique_index::{self, UniqueIndex};
 use crate::attachment::feature::{ConsentRule, DerivedData};
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::trigger;
-use crate::engines;
+use crate::engines::audit::spec::{AuditLog, Recording};
+use crate::engines::{self, audit};
 use crate::pg::catalog::schema_cache::SchemaCache;
 use crate::pg::query::Snapshot;
 use pgrx::pg_sys::Oid;
@@ -33,8 +34,25 @@ pub struct Catalog {
     /// The columns and tables that attachments maintain, such as a rollup's `posts.like_count`.
     pub derived: Vec<DerivedData>,
     pub keys: Vec<TargetForeignKey>,
+    /// The tables of the call's items such as `skip jobs`.
+    pub skipped: Vec<Oid>,
     /// The time of each table's last TRUNCATE in the log, which the same locks keep valid.
     pub truncations: OnceCell<TimesByTable>,
+}
+
+impl Catalog {
+    /// Checks whether the call skips the table, or its owner has passed it to `audit_tables` in `skip`.
+    pub fn is_skipped(&self, table: Oid) -> bool {
+        self.skipped.contains(&table) || audit::is_skipped(table) && !store::has::<Recording>(table)
+    }
+
+    pub fn is_filled_by_extension(&self, table: Oid) -> bool {
+        let is_filled = |one: &DerivedData| match *one {
+            DerivedData::SideTable(own) | DerivedData::Rows { table: own, .. } => own == table,
+            DerivedData::Column(..) => false,
+        };
+        store::has::<AuditLog>(table) || self.derived.iter().any(is_filled)
+    }
 }
 
 pub struct TableRules {
@@ -50,13 +68,15 @@ pub struct CatalogCache {
     locked_tables: HashSet<Oid>,
     rules: HashMap<Oid, TableRules>,
     set_null: Vec<(Oid, String)>,
+    skipped: Vec<Oid>,
 }
 
 impl CatalogCache {
     /// `set_null` has the columns to treat as ON DELETE SET NULL.
-    pub fn new(set_null: &[(Oid, String)]) -> CatalogCache {
+    pub fn new(set_null: &[(Oid, String)], skipped: Vec<Oid>) -> CatalogCache {
         CatalogCache {
             set_null: set_null.to_vec(),
+            skipped,
             ..CatalogCache::default()
         }
     }
@@ -83,6 +103,7 @@ impl CatalogCache {
                 attachments,
                 derived,
                 keys,
+                skipped: self.skipped.clone(),
                 truncations: OnceCell::new(),
             });
         }

@@ -15,6 +15,9 @@ pub struct TargetColumn {
     pub base_type: Oid,
     pub modifier: i32,
     pub type_name: String,
+    /// The letter in `pg_type.typcategory`, such as `N` for numbers.
+    pub category: u8,
+    pub has_default: bool,
     pub is_nullable: bool,
     pub is_generated: bool,
     /// The extension maintains the column as an aggregate of other rows, like `posts.like_count`.

@@ -4,14 +4,15 @@
 //! An *inexactness* is a reason why the written rows may differ from the earlier data, such as a
 //! password that returns as NULL. The caller must confirm it. A warning needs no confirmation.
 
-use super::outcome::UndoneRow;
+use super::outcome::{UndoneRow, absent_rows};
 use super::stay::Stay;
 use super::target::UndoTarget;
 use super::write::UndoWrite;
-use crate::engines::audit::{Operation, table_name};
+use crate::engines::audit::table_name;
+use crate::error::undo as errors;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::{Oid, panic::ErrorReport};
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 
 #[derive(Default)]
 pub struct Findings {
@@ -34,6 +35,8 @@ pub struct Inexactness {
     pub counts_removed_rows: bool,
     /// Disabling the application's triggers for the call would avoid it.
     pub is_by_trigger: bool,
+    /// The table may be a ledger, an outbox, a queue or a counter, which an undo should leave alone.
+    pub suggests_skip: bool,
 }
 
 impl Inexactness {
@@ -79,7 +82,27 @@ impl Findings {
             is_of_whole_call: false,
             counts_removed_rows: false,
             is_by_trigger: false,
+            suggests_skip: false,
         })
+    }
+
+    pub fn set_by_trigger(&mut self, target: &UndoTarget, column: &str) -> &mut Inexactness {
+        let report = errors::set_by_trigger(&target.name, column);
+        self.inexact(target.table.oid, report)
+            .by_trigger()
+            .in_column(column)
+    }
+
+    /// Works like [`Self::inexact`] for one column of the rows of `writes`.
+    pub fn in_writes<'a>(
+        &mut self,
+        target: &UndoTarget,
+        column: &str,
+        writes: impl IntoIterator<Item = &'a UndoWrite>,
+        report: ErrorReport,
+    ) {
+        let inexact = self.inexact(target.table.oid, report);
+        inexact.in_column(column).add_writes(target, writes);
     }
 
     /// Returns what is inexact in a call whose result has these `rows`. Normally a row does not count
@@ -90,23 +113,12 @@ impl Findings {
             return all;
         }
 
-        let mut is_absent = HashMap::new();
-        for row in rows {
-            pgrx::check_for_interrupts();
-            let id = (row.table_id, &row.key);
-            match (row.operation, row.is_written) {
-                (Operation::Insert, true) => is_absent.insert(id, false),
-                (Operation::Insert, false) => Some(*is_absent.entry(id).or_insert(true)),
-                (Operation::Delete, true) => is_absent.insert(id, true),
-                _ => None,
-            };
-        }
-
+        let absent = absent_rows(rows);
         let has_written = rows.iter().any(|row| row.is_written);
         all.retain_mut(|one| {
             if !one.counts_removed_rows {
                 one.rows
-                    .retain(|key, _| is_absent.get(&(one.table, key)) != Some(&true));
+                    .retain(|key, _| !absent.contains(&(one.table, key)));
             }
             !one.rows.is_empty() || one.is_of_whole_call && has_written
         });

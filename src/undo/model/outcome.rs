@@ -10,6 +10,7 @@ use crate::engines::audit::Operation;
 use crate::engines::audit::entry::LogEntry;
 use crate::pg::catalog::lookup::RelationName;
 use pgrx::pg_sys::Oid;
+use std::collections::{HashMap, HashSet};
 
 /// Ranks the changes of a request by how much they say about its purpose.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -30,6 +31,8 @@ pub struct UndoneRow {
     pub operation: Operation,
     pub is_written: bool,
     pub weight: ChangeWeight,
+    /// An UPDATE has written an amount or a count. Only the rows that were written have this set.
+    pub changes_number: bool,
     /// The columns that an UPDATE has written. Bookkeeping columns are listed only if
     /// there are no others.
     pub columns: Vec<String>,
@@ -61,6 +64,7 @@ impl UndoneRow {
             operation: write.operation,
             is_written: true,
             weight,
+            changes_number: false,
             columns,
             stays: write.stays.clone(),
         }
@@ -89,6 +93,7 @@ impl UndoneRow {
             operation: reverse_of(entry.operation),
             is_written: false,
             weight: ChangeWeight::Values,
+            changes_number: false,
             columns: Vec::new(),
             stays: vec![Stay::new(StayReason::Unaudited)],
         }
@@ -105,10 +110,32 @@ impl UndoneRow {
         self.is_written = false;
     }
 
+    /// Checks whether the call has written more than columns like `updated_at`.
+    pub fn reverts_values(&self) -> bool {
+        self.is_written && self.weight > ChangeWeight::Touch
+    }
+
     /// Checks whether some change of the row was neither reverted now nor before.
     pub fn keeps_something(&self) -> bool {
         self.stays.iter().any(|stay| !stay.is_already_reverted())
     }
+}
+
+/// Returns the table and key of each row that the call has removed or has not restored in the end.
+pub fn absent_rows(rows: &[UndoneRow]) -> HashSet<(Oid, &Option<String>)> {
+    let mut is_absent = HashMap::new();
+    for row in rows {
+        pgrx::check_for_interrupts();
+        let id = (row.table_id, &row.key);
+        match (row.operation, row.is_written) {
+            (Operation::Insert, true) => is_absent.insert(id, false),
+            (Operation::Insert, false) => Some(*is_absent.entry(id).or_insert(true)),
+            (Operation::Delete, true) => is_absent.insert(id, true),
+            _ => None,
+        };
+    }
+    is_absent.retain(|_, is_absent| *is_absent);
+    is_absent.into_keys().collect()
 }
 
 /// The placeholder of an erased UPDATE has no columns either, but it has changed unknown values.

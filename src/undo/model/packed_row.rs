@@ -53,7 +53,21 @@ impl PackedRow {
     /// Parses the text of a `jsonb`. Returns `None` unless it is a non-empty object. A column
     /// that has JSON's null gets the value [`image::JSON_NULL`].
     pub fn parse(text: &str) -> Option<PackedRow> {
-        image::parse_exactly(text).map(PackedRow::from_iter)
+        let mut image = image::parse_exactly(text)?;
+        let unlogged = image::unlogged_changes(text);
+        if !unlogged.is_empty() {
+            image.insert(String::new(), serde_json::Value::from(unlogged).to_string());
+        }
+        Some(PackedRow::from_iter(image))
+    }
+
+    /// Returns the excluded columns that an UPDATE changed, if this is its new row. They are stored
+    /// under the empty name, which no column can have.
+    pub fn unlogged_changes(&self) -> Vec<String> {
+        let names = self
+            .get("")
+            .and_then(|list| serde_json::from_str(list).ok());
+        names.unwrap_or_default()
     }
 
     pub fn unpack(&self) -> Image {

@@ -114,16 +114,19 @@ impl UndoPlan {
     /// a parent.
     pub fn may_cascade_into(&self, tables: &[Oid], name: &str) -> bool {
         self.keys.iter().any(|key| {
-            let changes_key = |write: &UndoWrite| {
-                Some(write.table) == key.parent_target
-                    && write.operation == Operation::Update
-                    && write.changes(&key.parent_columns)
-            };
-            key.constraint.on_update != KeyAction::Refuse
-                && tables.contains(&key.constraint.table)
+            tables.contains(&key.constraint.table)
                 && key.child_columns.iter().any(|one| one == name)
-                && self.writes.iter().any(changes_key)
+                && self.cascades(key)
         })
+    }
+
+    pub fn cascades(&self, key: &TargetForeignKey) -> bool {
+        let changes_key = |write: &UndoWrite| {
+            Some(write.table) == key.parent_target
+                && write.operation == Operation::Update
+                && write.changes(&key.parent_columns)
+        };
+        key.constraint.on_update != KeyAction::Refuse && self.writes.iter().any(changes_key)
     }
 
     pub fn consent_sources_of(&self, write: &UndoWrite) -> impl Iterator<Item = &ConsentSource> {

@@ -60,14 +60,18 @@ impl UndoRequest<'_> {
 
     /// Returns the arguments with which `revert_changes` repeats this call, for a hint.
     pub fn as_arguments(&self) -> String {
+        self.as_arguments_with(self.confirm)
+    }
+
+    pub fn as_arguments_with(&self, confirm: &[String]) -> String {
         let (name, value) = match self.selection {
             UndoSelection::Entry(entry) | UndoSelection::Entries(entry) => ("entry", entry),
             UndoSelection::Context(context) => ("context", context),
         };
         let target = quote_literal(&table_name(self.target));
         let mut arguments = format!("{target}, {name} => {}", quote_literal(value));
-        if !self.confirm.is_empty() {
-            arguments += &format!(", confirm => {}", text_array(self.confirm));
+        if !confirm.is_empty() {
+            arguments += &format!(", confirm => {}", text_array(confirm));
         }
         arguments
     }

@@ -33,6 +33,8 @@ pub enum StayReason {
     WithTransaction,
     /// The value or row is as the revert would write it, so it holds nothing else back.
     AlreadyReverted,
+    /// The same, but no undo has put it back, and `exactness/coincidences.rs` asks about it.
+    Coincidence,
 }
 
 impl StayReason {
@@ -53,6 +55,7 @@ impl StayReason {
             StayReason::WithParent => "stays with parent",
             StayReason::WithTransaction => "stays with transaction",
             StayReason::AlreadyReverted => "already reverted",
+            StayReason::Coincidence => "inexact",
         }
     }
 }
@@ -139,6 +142,9 @@ impl Stay {
     }
 
     pub fn is_already_reverted(&self) -> bool {
-        self.reason == StayReason::AlreadyReverted
+        matches!(
+            self.reason,
+            StayReason::AlreadyReverted | StayReason::Coincidence
+        )
     }
 }

@@ -6,8 +6,10 @@
 //! generated SQL, `r` is a row of the table, and `k` is a key to look up.
 
 use super::column::{Bookkeeping, TargetColumn};
+use super::json_keys;
 use super::packed_row::PackedRow;
 use crate::attachment::feature::DerivedData;
+use crate::attachment::secrets;
 use crate::attachment::table::Table;
 use crate::engines::audit::images::{self, ImageColumn};
 use crate::engines::audit::settings::{SettingColumns, is_secret_name};
@@ -16,10 +18,12 @@ use crate::engines::audit::{ENTRY_SETTINGS, image, key};
 use crate::engines::person::map::column_names::is_named_like_copy;
 use crate::error;
 use crate::pg::catalog::constraints;
-use crate::pg::catalog::{self, column_value, columns, lookup, operators, quote_ident};
+use crate::pg::catalog::types::PgType;
+use crate::pg::catalog::{self, column_value, columns, lookup, operators, quote_ident, triggers};
 use crate::pg::query::{self, Record, Repeated, Snapshot};
 use crate::pg::role_switch::RoleSwitch;
 use crate::text::generic_key::{self, selects_table_of};
+use crate::text::secret::is_ambiguous_name;
 use crate::undo::guards;
 use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::pg_sys::{self, Oid, TSVECTOROID};
@@ -69,6 +73,10 @@ pub struct UndoTarget {
     /// The values that existing rows got in the columns that were added after the entries to undo,
     /// such as `"public"` for `ADD visibility text DEFAULT 'public'`.
     pub fills: PackedRow,
+    /// The audited columns that were added after the entries to undo, without replacing another.
+    pub added: Vec<String>,
+    /// The columns for amounts and counts, which are the numbers outside primary and foreign keys.
+    pub numbers: Vec<String>,
     /// The times of the undone transaction's first and last entry for the table, in microseconds.
     pub first_change: i64,
     pub last_change: Option<i64>,
@@ -97,6 +105,8 @@ impl UndoTarget {
                 base_type,
                 modifier,
                 type_name: catalog::type_name(base_type, modifier),
+                category: PgType::of(base_type).category,
+                has_default: column.fills_itself(),
                 is_nullable: !column.refuses_null(),
                 is_generated: column.generated.is_some(),
                 is_rollup_column: derived.iter().any(is_own),
@@ -120,9 +130,10 @@ impl UndoTarget {
             settings: SettingColumns::default(),
             purpose: WritePurpose::Revert,
             conversions: BTreeMap::new(),
-
             groups: Vec::new(),
             fills: PackedRow::default(),
+            added: Vec::new(),
+            numbers: Vec::new(),
             first_change: i64::MIN,
             last_change: None,
             reinserted: Vec::new(),
@@ -234,6 +245,43 @@ impl UndoTarget {
             && !column.is_excluded
             && !column.is_bookkeeping_by_name()
             && column.base_type != TSVECTOROID
+    }
+
+    /// Checks whether a column, or a key of its JSON object, has the `original` number `now`, and had
+    /// another one `after` the undone change.
+    pub fn has_former_number(&self, name: &String, rows: [&PackedRow; 3]) -> bool {
+        let [Some(original), Some(after), Some(now)] = rows.map(|row| row.get(name)) else {
+            return false;
+        };
+        if self.columns[name].is_json() {
+            let [original, after, now] = [original, after, now]
+                .map(json_keys::parse)
+                .map(Option::unwrap_or_default);
+            return json_keys::has_former_number(&original, &after, &now);
+        }
+        self.numbers.contains(name) && now == original
+    }
+
+    /// Checks whether it matters that the log lacks the values of a column. It does not for those that
+    /// are computed or renewed anyway, nor for a number, boolean or time that has a default and is
+    /// no secret, such as a view count. An unknown column may have been renamed, so it matters.
+    pub fn misses_value_of(&self, name: &String) -> bool {
+        let Some(column) = self.columns.get(name) else {
+            return true;
+        };
+        let has_trigger =
+            || triggers::has_application_trigger(&self.relatives, pg_sys::TRIGGER_TYPE_UPDATE);
+        let is_renewed = column.is_computed()
+            || column.base_type == TSVECTOROID
+            || column.is_bookkeeping_by_name()
+            || column.may_count_saves() && has_trigger();
+        let is_dispensable =
+            column.is_excluded && column.has_default && b"NBDT".contains(&column.category);
+        !is_renewed && (!is_dispensable || self.is_secret(name))
+    }
+
+    pub fn is_secret(&self, name: &String) -> bool {
+        is_ambiguous_name(name) || secrets::suspects(self.table.oid, &[]).contains(name)
     }
 
     pub fn is_converted(&self, column: &str) -> bool {

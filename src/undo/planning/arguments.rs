@@ -12,6 +12,7 @@ use crate::engines::audit::scope::{ListedTable, LogScope, table_index_of_entry};
 use crate::engines::audit::{Log, notes};
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::lookup::{self, RelationName};
+use crate::pg::query;
 use crate::undo::model::request::{SET_NULL, SKIP, UndoRequest};
 use crate::undo::reading::entries;
 use crate::undo::reading::waiting_entries::WaitingEntries;
@@ -58,7 +59,11 @@ impl UndoArguments {
         }
         for name in request.items(SKIP) {
             let in_entries = || arguments.find_in_entries(layout, entry_ids, name);
-            let Some(table) = names.find(name).or_else(in_entries) else {
+            let Some(table) = names
+                .find(name)
+                .or_else(in_entries)
+                .or_else(|| find_qualified(name))
+            else {
                 error::raise(errors::unknown_skip(name));
             };
             arguments.skip.push(table);
@@ -177,6 +182,13 @@ impl LogTableNames {
         }
         None
     }
+}
+
+/// Finds a table of any schema, such as an unaudited one that a trigger updates.
+fn find_qualified(item: &str) -> Option<RelationName> {
+    let sql = "SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+               WHERE $1 IN (nspname || '.' || relname, format('%I.%I', nspname, relname)) AND relkind IN ('r', 'p') AND NOT relispartition";
+    RelationName::of(query::values(sql, &[item.into()]).pop()?)
 }
 
 /// Also accepts the quoted form, in which errors and results show the name.

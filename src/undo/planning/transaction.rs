@@ -10,7 +10,7 @@ use crate::engines::audit::entry::EntryOrigin;
 use crate::engines::audit::layout::EntryLayout;
 use crate::engines::audit::scope::{ListedTable, LogScope, table_index_of_entry};
 use crate::engines::audit::settings::SettingColumns;
-use crate::engines::audit::{Operation, readers, table_name};
+use crate::engines::audit::{self, Operation, readers, table_name};
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::query::{self, Snapshot};
@@ -155,7 +155,6 @@ impl<'a> Undo<'a> {
             tables,
             transaction,
             unaudited,
-
             time,
             start,
         };
@@ -208,8 +207,13 @@ impl<'a> Undo<'a> {
                     "a TRUNCATE removed its rows",
                 ));
             }
-            if let Some(reason) = table.gap_since(first) {
-                error::raise(errors::refused_table(&target.name, &reason));
+            // Triggers that were disabled for a while only make the result inexact.
+            let mut gaps = table.timeline().breaks_since(first);
+            if let Some(gap) = gaps.find(|gap| !gap.is_trigger_switch()) {
+                error::raise(errors::refused_table(&target.name, &gap.reason()));
+            }
+            if !audit::is_recorded(table.oid) {
+                error::raise(errors::triggers_off(&target.name));
             }
             let first = table.timeline().date(&self.layout.log, first);
             if let Some(reason) = table.column_dropped_by(self.transaction.start, first) {
@@ -220,6 +224,8 @@ impl<'a> Undo<'a> {
             target.fills = table.fills_since(first).project(&target.audited());
             target.last_change = last;
             target.first_change = first;
+            target.added = table.added_columns(&target);
+            target.numbers = number_columns(&target, &catalog.keys);
             let own = assumed
                 .iter()
                 .filter(|key| key.constraint.table == table.oid);
@@ -354,6 +360,20 @@ fn table_indexes(tables: &[Rc<ListedTable>], entries: &[UndoEntry]) -> Vec<usize
         })
     });
     table_indexes.collect()
+}
+
+fn number_columns(target: &UndoTarget, keys: &[TargetForeignKey]) -> Vec<String> {
+    let own = keys
+        .iter()
+        .filter(|key| target.relatives.contains(&key.constraint.table));
+    let references: Vec<_> = own.flat_map(|key| &key.child_columns).collect();
+    let mut names = target.audited();
+    names.retain(|name| {
+        target.columns[name].category == b'N'
+            && target.may_keep(name)
+            && !references.contains(&name)
+    });
+    names
 }
 
 fn may_insert(target: &UndoTarget) -> bool {

@@ -118,13 +118,18 @@ pub fn writes(
     let fills = stamps.with(&target.fills.filter(|_, value| value != "null"));
 
     let mut dropped = HashMap::<String, Vec<_>>::new();
+    let mut unlogged = HashMap::<String, Vec<_>>::new();
     let images = entries.into_iter().map(|entry| {
         let logged = [entry.old.as_ref(), entry.new.as_ref()];
         let names = table.dropped_changes(target, logged, entry.moment.unwrap_or(first));
+        let excluded = entry.new.as_ref().map(PackedRow::unlogged_changes);
         let [old, new] = images(target, table, &audited, entry, first);
+        let key = || old.as_ref().and_then(|old| target.result_key(old));
         for name in names {
-            let key = old.as_ref().and_then(|old| target.result_key(old));
-            dropped.entry(name).or_default().push(key);
+            dropped.entry(name).or_default().push(key());
+        }
+        for name in excluded.into_iter().flatten() {
+            unlogged.entry(name).or_default().push(key());
         }
         [old, new]
     });
@@ -136,7 +141,7 @@ pub fn writes(
                 *row = write::with_missing_values(target, std::mem::take(row), &fills)
             }
             // The undo deletes this row. Expect the columns that were added since to have their
-            // initial values, if known, so that an edit of one is a conflict instead of being lost.
+            // initial values, if known, so that an edit of one is not lost without a question.
             (None, Some(row)) => *row = row.with(&later_fills),
             _ => (),
         }
@@ -180,6 +185,16 @@ pub fn writes(
             .in_column(&name)
             .add_keys(keys);
     }
+    for (name, keys) in unlogged
+        .into_iter()
+        .filter(|(name, _)| target.misses_value_of(name))
+    {
+        let report = errors::changed_secret(&target.name, &name);
+        findings
+            .inexact(target.table.oid, report)
+            .in_column(&name)
+            .add_keys(keys);
+    }
     (writes, reinserted)
 }
 
@@ -211,7 +226,7 @@ fn images(
     let has_lost_value = |old: &PackedRow| {
         new.iter()
             .flat_map(PackedRow::names)
-            .any(|name| !old.has(name))
+            .any(|name| !name.is_empty() && !old.has(name))
     };
     let is_uneven = !is_mapped(Source::Old) && is_mapped(Source::New);
     let is_removal = !is_uneven && old.as_ref().is_some_and(has_lost_value);
@@ -329,10 +344,7 @@ fn write_of(
                 target.refuse(errors::unrestorable_row, write.row(), &reason);
             }
             let report = errors::lost_value(&target.name, &reason);
-            findings
-                .inexact(target.table.oid, report)
-                .in_column(name)
-                .add_writes(target, [&write]);
+            findings.in_writes(target, name, [&write], report);
             lost.push(name.to_owned());
         }
         if is_update && column.is_identity_always && write.expected.get(name) != Some(value) {

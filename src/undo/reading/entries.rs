@@ -27,6 +27,17 @@ use std::rc::Rc;
 
 pub type UndoEntry = LogEntry<PackedRow>;
 
+impl UndoEntry {
+    /// Returns the row's primary key as text, given its `columns`. An entry that has only the changed
+    /// columns, or was erased, has no key in its images.
+    pub fn row_key(&self, columns: &[String]) -> Option<String> {
+        let mut images = self.old.iter().chain(&self.new);
+        images
+            .find_map(|image| image.key_text(columns))
+            .or_else(|| self.key.clone())
+    }
+}
+
 /// Sorts entries by time. The length of the id puts entry 9 before entry 10 if their times are
 /// equal, as in a log that stores only the start of each transaction.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -80,6 +91,10 @@ impl LogPosition {
             id,
             time: Some(time),
         }
+    }
+
+    pub fn is_numbered(self) -> bool {
+        self.id.is_some()
     }
 
     pub fn earliest(self, other: LogPosition) -> LogPosition {
@@ -180,10 +195,10 @@ SELECT true FROM ONLY <log> l WHERE <time> = $1 AND coalesce(<transaction>::text
 const HAS_TRANSACTION_ID: &str =
     "SELECT true FROM ONLY <log> l WHERE <transaction>::text = ANY ($1) LIMIT 1";
 
-/// Finds an UPDATE from $1 on that has no actor, and changed one of the columns $2 but none of $4.
-const UPDATE_WITHOUT_ACTOR: &str = "
+/// Finds an UPDATE from $1 on that changed one of the columns $2 but none of $4. $5 permits an actor.
+const UPDATE_OF_COLUMN: &str = "
 SELECT true FROM ONLY <log> l <join_rows>
-WHERE <operation>::text = 'UPDATE' AND <actor> IS NULL AND (greatest(<happened_at>, <time>) >= $1) IS NOT FALSE
+WHERE <operation>::text = 'UPDATE' AND ($5 OR <actor> IS NULL) AND (greatest(<happened_at>, <time>) >= $1) IS NOT FALSE
   AND EXISTS (SELECT FROM unnest($2) name WHERE r.before -> name <> r.after -> name)
   AND NOT EXISTS (SELECT FROM unnest($4) name WHERE r.before -> name <> r.after -> name)
   AND coalesce(<schema>::text = ANY ($3), true) AND ";
@@ -493,18 +508,26 @@ pub fn each_since(
     });
 }
 
-/// Checks whether an UPDATE without an actor, as migrations run them, has changed `column` in any
-/// row of the table from `since` on, and none of the `unchanged` columns.
-pub fn has_backfill(
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub enum Writers {
+    Anyone,
+    /// Migrations set no actor.
+    WithoutActor,
+}
+
+/// Checks whether an UPDATE by `writers` has changed `column` in any row of the table from `since`
+/// on, and none of the `unchanged` columns.
+pub fn has_update(
     log: &OpenLog,
     table: &ListedTable,
     column: &str,
     unchanged: &[String],
+    writers: Writers,
     since: i64,
 ) -> bool {
     let mappings = table.recording.iter().map(|one| one.mapping.clone());
     let layout = EntryLayout::new(log.clone(), mappings.collect());
-    let sql = layout.sql(UPDATE_WITHOUT_ACTOR) + &layout.is_named(&table.aliases) + " LIMIT 1";
+    let sql = layout.sql(UPDATE_OF_COLUMN) + &layout.is_named(&table.aliases) + " LIMIT 1";
 
     let names = |column: &str| table.timeline().columns.all_names(column, i64::MAX);
     let unchanged = unchanged.iter().flat_map(|one| names(one));
@@ -514,6 +537,7 @@ pub fn has_backfill(
         names(column).into_iter().collect::<Vec<_>>().into(),
         schemas.collect::<Vec<_>>().into(),
         unchanged.collect::<Vec<_>>().into(),
+        (writers == Writers::Anyone).into(),
     ];
     let find = || query::is_true(&sql, &arguments);
     log.owner_switch().run(find)

@@ -33,6 +33,18 @@ impl ListedTable {
         })
     }
 
+    /// Returns the audited columns of `target` that were added after its undone change. A column that
+    /// has replaced another was filled from that one, and counts as converted instead.
+    pub fn added_columns(&self, target: &UndoTarget) -> Vec<String> {
+        let mut names = target.audited();
+        names.retain(|name| {
+            target.is_restored_exactly(name)
+                && !target.is_converted(name)
+                && !self.timeline().columns.existed(name, target.first_change)
+        });
+        names
+    }
+
     /// Returns a reason to refuse the undo if the transaction that began at `start` dropped a
     /// column or excluded it from auditing. It may have copied `name` to `full_name` before, and
     /// the undo would destroy that only copy. If `start` is unknown, checks every migration that

@@ -7,6 +7,7 @@
 use super::decisions::Decisions;
 use super::selection::SelectedTransactions;
 use super::target_rule;
+use crate::engines::audit::Operation;
 use crate::pg::transaction::subtransaction::attempt_or_discard;
 use crate::pg::{query, transaction};
 use crate::undo::assumed;
@@ -20,11 +21,11 @@ use crate::undo::exactness::children::RestoredRows;
 use crate::undo::exactness::migrations::{Migrations, TableWrites};
 use crate::undo::exactness::repeated_changes::WrittenRows;
 use crate::undo::exactness::triggers::FiredTriggers;
-use crate::undo::exactness::{other_entries, read_back, side_effects, values};
+use crate::undo::exactness::{coincidences, other_entries, read_back, values};
 use crate::undo::model::catalog::CatalogCache;
 use crate::undo::model::confirmation::Confirmation;
 use crate::undo::model::context;
-use crate::undo::model::findings::{Findings, Warnings};
+use crate::undo::model::findings::{Findings, Inexactness, Warnings};
 use crate::undo::model::foreign_key::TargetForeignKey;
 use crate::undo::model::outcome::UndoneRow;
 use crate::undo::model::packed_row::PackedRow;
@@ -34,9 +35,10 @@ use crate::undo::model::target::WritePurpose;
 use crate::undo::model::write::by_table;
 use crate::undo::planning::transaction::{GroupedEntries, Undo};
 use crate::undo::reading::activity::LogActivity;
-use crate::undo::reading::entries::LogPosition;
 use crate::undo::reading::responsible::ResponsibleEntries;
 use crate::undo::reading::{already_undone, undo_calls, used_entries};
+use pgrx::pg_sys::Oid;
+use std::collections::BTreeSet;
 
 pub struct UndoResult {
     /// For each transaction, the rows that were not written come first, and then the others in the
@@ -49,8 +51,8 @@ pub struct UndoResult {
     pub responsible: ResponsibleEntries,
     pub triggers: FiredTriggers,
     pub warnings: Warnings,
-    /// The name of the audit log.
-    pub log: String,
+    /// The names of the inexact tables for which the caller is offered `skip`.
+    pub skippable: BTreeSet<String>,
 }
 
 pub fn undo(request: &UndoRequest) -> UndoResult {
@@ -85,6 +87,15 @@ fn attempt_until_settled(selected: &SelectedTransactions) -> UndoResult {
     }
 }
 
+/// Checks whether a call that skipped `table` would lose no restored row, and still revert something.
+fn can_skip(table: Oid, target: Option<Oid>, rows: &[UndoneRow]) -> bool {
+    let mut reverted = rows.iter().filter(|row| row.reverts_values());
+    let restores = |row: &UndoneRow| row.table_id == table && row.operation == Operation::Insert;
+    target != Some(table)
+        && !reverted.clone().any(restores)
+        && reverted.any(|row| row.table_id != table)
+}
+
 struct UndoAttempt<'a> {
     selected: &'a SelectedTransactions<'a>,
     catalog: CatalogCache,
@@ -115,9 +126,10 @@ impl<'a> UndoAttempt<'a> {
             overview,
             ..
         } = selected;
+        let skipped = arguments.skip.iter().filter_map(|name| name.find());
         UndoAttempt {
             selected,
-            catalog: CatalogCache::new(&arguments.set_null),
+            catalog: CatalogCache::new(&arguments.set_null, skipped.collect()),
             assumed_keys: overview.assumed.foreign_keys(&arguments.set_null),
             decisions: Decisions::new(arguments, overview, &selected.evidence, staying),
             activity: LogActivity::new(&selected.layout),
@@ -179,7 +191,6 @@ impl<'a> UndoAttempt<'a> {
         );
         plan.add_constraints(&mut self.catalog, &self.assumed_keys);
 
-        let first_row = self.decisions.rows.len();
         self.decisions.decide(undo, planned, &mut plan);
         if self.selected.entry_ids.len() == 1 {
             // Nothing has been written yet, and no other transaction depends on the rows that stay.
@@ -188,12 +199,15 @@ impl<'a> UndoAttempt<'a> {
         self.decisions.interim.forget_replaced(&plan);
 
         self.review_values(undo, &plan);
-        let order = self.write(undo, &mut plan, first_row);
+        let order = self.write(undo, &mut plan);
         self.activity.add_undone(&undo.transaction, undo.time);
-        let written = order
-            .into_iter()
-            .map(|index| UndoneRow::written(&plan, &plan.writes[index]));
-        self.decisions.rows.extend(written);
+        for write in order.into_iter().map(|index| &plan.writes[index]) {
+            let mut row = UndoneRow::written(&plan, write);
+            let versions = [&write.wanted, &write.expected, &write.wanted];
+            let is_number = |name| plan.targets[write.table].has_former_number(name, versions);
+            row.changes_number = row.columns.iter().any(is_number);
+            self.decisions.rows.push(row);
+        }
     }
 
     fn review_values(&mut self, undo: &Undo, plan: &UndoPlan) {
@@ -216,20 +230,18 @@ impl<'a> UndoAttempt<'a> {
         }
     }
 
-    /// Returns the indexes of the writes in the order in which they ran. `first_row` is the index of
-    /// the transaction's first row in the result.
-    fn write(&mut self, undo: &Undo, plan: &mut UndoPlan, first_row: usize) -> Vec<usize> {
+    /// Returns the indexes of the writes in the order in which they ran.
+    fn write(&mut self, undo: &Undo, plan: &mut UndoPlan) -> Vec<usize> {
         let decisions = &mut self.decisions;
         let written = &mut self.written;
         written.trees.add(plan);
         written.derived_consents.before_writes(plan);
         let consents = ConsentCheck::before_writes(plan);
         let triggers = FiredTriggers::of(plan);
-        let start = (!triggers.is_empty()).then(|| LogPosition::next(undo.layout));
-        let intended = decisions.intended_rows(plan, !triggers.is_empty());
 
-        let result = read_back::write_and_verify(plan, &triggers, &mut self.findings);
-        decisions.trigger_values.after_writes(plan, &intended);
+        let values = &mut decisions.trigger_values;
+        let result =
+            read_back::write_and_verify(plan, undo.layout, &triggers, values, &mut self.findings);
         for (row, stay) in result.over_limit {
             decisions
                 .staying
@@ -237,11 +249,6 @@ impl<'a> UndoAttempt<'a> {
         }
 
         triggers.find_deferred(plan, &mut self.findings);
-        if let Some(start) = start {
-            let staying = &decisions.rows[first_row..];
-            let values = &mut decisions.trigger_values;
-            side_effects::review(undo, plan, start, staying, values, &mut self.findings);
-        }
         written
             .consents
             .extend(consents.changes(plan, undo.time, self.selected.request));
@@ -277,7 +284,7 @@ impl<'a> UndoAttempt<'a> {
             return None;
         }
 
-        let rows = self.decisions.rows;
+        let mut rows = self.decisions.rows;
         let mut inexact = Vec::new();
         if !is_kept_whole {
             let catalog = self.catalog.for_tables(&[]);
@@ -290,6 +297,7 @@ impl<'a> UndoAttempt<'a> {
                 &self.activity,
                 &mut self.findings,
             );
+            coincidences::review(&mut rows, &self.activity, &mut self.findings);
             inexact = self.findings.take_inexact(&rows);
         }
         assumed::warn(selected.arguments.log, &rows, &mut self.findings.warnings);
@@ -297,6 +305,14 @@ impl<'a> UndoAttempt<'a> {
         let stays = rows.iter().flat_map(|row| &row.stays);
         let repeated = inexact.iter().flat_map(|one| one.rows.values().flatten());
         let responsible = ResponsibleEntries::find(stays.chain(repeated), &self.activity);
+        let is_offered = |one: &&Inexactness| {
+            one.suggests_skip && can_skip(one.table, selected.overview.target, &rows)
+        };
+        let skippable = inexact
+            .iter()
+            .filter(is_offered)
+            .map(|one| one.name.clone())
+            .collect();
         confirmations.extend(
             inexact
                 .into_iter()
@@ -309,7 +325,7 @@ impl<'a> UndoAttempt<'a> {
             responsible,
             triggers: self.written.triggers,
             warnings: self.findings.warnings,
-            log: selected.layout.log.name(),
+            skippable,
         })
     }
 

@@ -16,12 +16,12 @@ use crate::undo::checking::conflicts::Conflicts;
 use crate::undo::checking::deleted::DeletedRows;
 use crate::undo::checking::interim_references::InterimReferences;
 use crate::undo::checking::staying::StayingRows;
-use crate::undo::checking::trigger_values::{IntendedRows, TriggerValues};
+use crate::undo::checking::trigger_values::TriggerValues;
 use crate::undo::checking::{erased, live_rows, new_children, orphans, violations};
 use crate::undo::guards;
 use crate::undo::model::outcome::UndoneRow;
 use crate::undo::model::plan::UndoPlan;
-use crate::undo::model::stay::{Stay, StayReason};
+use crate::undo::model::stay::{Stay, StayCause, StayReason};
 use crate::undo::model::write::{UndoWrite, by_table};
 use crate::undo::planning::arguments::UndoArguments;
 use crate::undo::planning::transaction::{PlannedTable, Undo};
@@ -114,19 +114,6 @@ impl<'a> Decisions<'a> {
         self.keep_whole_transaction(plan, first_row);
     }
 
-    /// Returns what the plan should leave in the rows that older transactions may have changed too,
-    /// if triggers can change them.
-    pub fn intended_rows(&mut self, plan: &UndoPlan, has_triggers: bool) -> Vec<IntendedRows> {
-        self.trigger_values.before_writes(plan, |target, write| {
-            has_triggers
-                && self.has_older
-                && self
-                    .overview
-                    .row_number(self.position, target, write)
-                    .is_some()
-        })
-    }
-
     /// Lists the rows that are unaudited or already reverted. Also lets the inserted people and
     /// matches stay: deleting a person would erase their data, and a match is permanent.
     fn keep_unrevertible_rows(
@@ -142,11 +129,16 @@ impl<'a> Decisions<'a> {
             }
         }
 
-        let stay = Stay::new(StayReason::AlreadyReverted);
         for write in self
             .reverted
             .take(undo, planned, plan, self.overview, self.position)
         {
+            let mut stay = Stay::new(StayReason::AlreadyReverted);
+            // The cause makes `exactness/coincidences.rs` find out who has deleted the row.
+            if write.operation == Operation::Delete && write.is_deleted_since {
+                let cause = StayCause::of(&plan.targets[write.table], write.row(), &[]);
+                stay.causes = [cause].into();
+            }
             self.rows.push(UndoneRow::staying(plan, &write, &stay));
         }
 

@@ -129,17 +129,24 @@ impl LaterValues {
 
         for write in updates.iter_mut().filter(|write| !write.changed.is_empty()) {
             pgrx::check_for_interrupts();
-            let Some(original) = overview.original(position, target, write) else {
+            let Some(original) = &overview.original(position, target, write).cloned() else {
                 continue;
             };
-            let mut columns = write.changed.clone();
-            columns.retain(|name| original.get(name) == write.live.get(name));
-            if !columns.is_empty() {
-                self.keep(
-                    target,
-                    write,
-                    &Stay::new(StayReason::AlreadyReverted).of_columns(columns),
-                );
+            for name in write.changed.clone() {
+                let mut stay = Stay::new(StayReason::AlreadyReverted);
+                // The cause makes `exactness/coincidences.rs` find out who has put a number back.
+                let has_former_number = write.live.get(&name) != Some("null")
+                    && target.has_former_number(&name, [original, &write.expected, &write.live]);
+                if has_former_number {
+                    stay.causes = changed_since(target, write, &name).causes;
+                }
+                let is_original = original.get(&name) == write.live.get(&name);
+                stay.columns.push(name);
+                if is_original {
+                    self.keep(target, write, &stay);
+                } else if has_former_number {
+                    write.stays.push(stay);
+                }
             }
         }
 

@@ -10,7 +10,7 @@ use crate::undo::checking::consent::ConsentEffect;
 use crate::undo::model::confirmation::Confirmation;
 use crate::undo::model::findings::Inexactness;
 use crate::undo::model::outcome::UndoneRow;
-use crate::undo::model::request::PARTIAL;
+use crate::undo::model::request::{INEXACT, PARTIAL};
 use crate::undo::model::stay::{Stay, StayReason};
 use crate::undo::reading::responsible::ResponsibleEntry;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -28,6 +28,19 @@ pub struct RevertLine {
 }
 
 impl RevertLine {
+    /// Returns a line that describes no write, and carries the item `inexact <table>`.
+    fn asking(table: &str, outcome: &'static str) -> RevertLine {
+        RevertLine {
+            table: table.to_owned(),
+            key: None,
+            action: "update",
+            columns: Vec::new(),
+            outcome,
+            later: None,
+            confirm_with: Some(format!("{INEXACT}{table}")),
+        }
+    }
+
     fn new(row: &UndoneRow, columns: Vec<String>, outcome: &'static str) -> RevertLine {
         RevertLine {
             table: row.table.clone(),
@@ -45,7 +58,8 @@ impl RevertLine {
     }
 }
 
-/// Returns what stays first, then what was already reverted, and then the writes in their order.
+/// Returns what stays first, then what was already reverted, then the writes in their order, and last
+/// the tables that can be skipped.
 pub fn of(result: &UndoResult) -> Vec<RevertLine> {
     let mut staying = Vec::new();
     let mut already_reverted = Vec::new();
@@ -65,16 +79,21 @@ pub fn of(result: &UndoResult) -> Vec<RevertLine> {
             );
             if reason == StayReason::AlreadyReverted {
                 already_reverted.push(line);
-            } else {
-                line.later = result.responsible.last_of(&stays);
-                line.confirm_with = Some(PARTIAL.to_owned());
-                staying.push(line);
+                continue;
             }
+            line.later = result.responsible.last_of(&stays);
+            line.confirm_with = Some(match reason {
+                StayReason::Coincidence => format!("{INEXACT}{}", row.table),
+                _ => PARTIAL.to_owned(),
+            });
+            staying.push(line);
         }
     }
 
     staying.append(&mut already_reverted);
     staying.append(&mut written_lines(result));
+    let offers = result.skippable.iter();
+    staying.extend(offers.map(|table| RevertLine::asking(table, "can be skipped")));
     staying
 }
 
@@ -133,7 +152,7 @@ fn written_lines(result: &UndoResult) -> Vec<RevertLine> {
             });
         }
         if let Confirmation::Inexact(one) = confirmation {
-            lines.extend(unwritten_lines(one, &rows, &item));
+            lines.extend(unwritten_lines(one, &result.rows));
         }
     }
     lines
@@ -141,21 +160,18 @@ fn written_lines(result: &UndoResult) -> Vec<RevertLine> {
 
 /// Returns a line for each inexact row that was not written, such as one whose only changed column
 /// was dropped, or one that a trigger changes.
-fn unwritten_lines(inexact: &Inexactness, written: &[&UndoneRow], item: &str) -> Vec<RevertLine> {
-    let own = written.iter().filter(|row| row.table_id == inexact.table);
-    let written_keys: HashSet<_> = own.map(|row| &row.key).collect();
-    let keys = inexact
-        .rows
-        .keys()
-        .filter(|key| !written_keys.contains(key));
+fn unwritten_lines(inexact: &Inexactness, rows: &[UndoneRow]) -> Vec<RevertLine> {
+    let has_line = |row: &&UndoneRow| {
+        let mut reasons = row.stays.iter().map(|stay| stay.reason);
+        row.table_id == inexact.table
+            && (row.is_written || reasons.any(|one| one == StayReason::Coincidence))
+    };
+    let listed: HashSet<_> = rows.iter().filter(has_line).map(|row| &row.key).collect();
+    let keys = inexact.rows.keys().filter(|key| !listed.contains(key));
     keys.map(|key| RevertLine {
-        table: inexact.name.clone(),
         key: key.clone(),
-        action: "update",
         columns: inexact.column.iter().cloned().collect(),
-        outcome: "inexact",
-        later: None,
-        confirm_with: Some(item.to_owned()),
+        ..RevertLine::asking(&inexact.name, "inexact")
     })
     .collect()
 }

@@ -24,10 +24,11 @@ mod target_rule;
 pub mod whole_transaction;
 
 use super::model::confirmation::Confirmation;
-use super::model::outcome::{ChangeWeight, UndoneRow};
-use super::model::request::{SET_NULL, SKIP, UndoRequest};
-use super::model::stay::StayReason;
+use super::model::outcome::UndoneRow;
+use super::model::request::{INEXACT, SET_NULL, SKIP, UndoRequest};
+use super::model::stay::{StayReason, joined_causes};
 use crate::attachment::literal::text_array;
+use crate::engines::audit::{current_log, table_name};
 use crate::error::{self, undo as errors};
 use crate::pg::query::{self, Unpinned};
 use crate::pg::transaction::subtransaction::{attempt_unless_locked, run_and_roll_back};
@@ -35,7 +36,7 @@ use attempt::UndoResult;
 use lines::RevertLine;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::panic::ErrorReport;
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 
 /// Returns what [`revert`] would return, and changes nothing. Warns if that call would fail
 /// whatever is confirmed. Raises the error of a deferred constraint that its commit would violate.
@@ -67,19 +68,10 @@ pub fn revert(request: &UndoRequest) -> Vec<RevertLine> {
         error::raise(report);
     }
 
-    let mut needed: BTreeSet<_> = lines
-        .iter()
-        .filter_map(|line| line.confirm_with.as_ref())
-        .collect();
-    if needed.iter().any(|item| !request.confirm.contains(item)) {
-        // A call without these items would have another result than the one to confirm.
-        let passed = request.confirm.iter();
-        needed.extend(passed.filter(|item| item.starts_with(SET_NULL) || item.starts_with(SKIP)));
-        error::raise(explained(
-            errors::unconfirmed_revert(&text_array(needed)),
-            &result,
-            &lines,
-        ));
+    let mut needed = lines.iter().filter_map(|line| line.confirm_with.as_ref());
+    if needed.any(|item| !request.confirm.contains(item)) {
+        let report = unconfirmed(request, &result, &lines, errors::unconfirmed_revert);
+        error::raise(explained(report, &result, &lines));
     }
 
     result.warnings.send();
@@ -90,6 +82,39 @@ pub fn revert(request: &UndoRequest) -> Vec<RevertLine> {
     lines
 }
 
+/// Returns the error that `report` builds from the needed items of `confirm`. If a table can be
+/// skipped, the hint passes `skip` for it instead of `inexact`.
+fn unconfirmed(
+    request: &UndoRequest,
+    result: &UndoResult,
+    lines: &[RevertLine],
+    report: impl Fn(&str) -> ErrorReport,
+) -> ErrorReport {
+    let mut items: BTreeSet<_> = lines
+        .iter()
+        .filter_map(|line| line.confirm_with.clone())
+        .collect();
+    // A call without these items would have another result than the one to confirm.
+    let passed = request.confirm.iter().cloned();
+    items.extend(passed.filter(|item| item.starts_with(SET_NULL) || item.starts_with(SKIP)));
+    let refusal = report(&text_array(&items));
+
+    let mut offered = Vec::new();
+    for table in &result.skippable {
+        let inexact = format!("{INEXACT}{table}");
+        if !request.confirm.contains(&inexact) {
+            items.remove(&inexact);
+            items.insert(format!("{SKIP}{table}"));
+            offered.push(table.as_str());
+        }
+    }
+    if offered.is_empty() {
+        return refusal;
+    }
+    let call = request.as_arguments_with(&Vec::from_iter(items));
+    refusal.set_hint(errors::skip_hint(&offered.join(", "), &call))
+}
+
 /// Gives a refusal a DETAIL that lists what stays, and what each confirmation means. If triggers make
 /// the result inexact, its hint also says how to avoid them.
 fn explained(mut report: ErrorReport, result: &UndoResult, lines: &[RevertLine]) -> ErrorReport {
@@ -97,9 +122,7 @@ fn explained(mut report: ErrorReport, result: &UndoResult, lines: &[RevertLine])
     if !detail.is_empty() {
         detail.push(errors::PARTIAL_CAUTION.to_owned());
     }
-    if keeps_transaction(result) {
-        detail.push(errors::pass_the_log(&result.log));
-    }
+    detail.extend(unaudited_obstacles(result));
     detail.extend(result.confirmations.iter().map(Confirmation::explanation));
 
     let is_by_trigger =
@@ -115,21 +138,34 @@ fn explained(mut report: ErrorReport, result: &UndoResult, lines: &[RevertLine])
 
 /// Returns the error for a revert in which something stays, and nothing else is left to revert.
 fn refusal(result: &UndoResult, lines: &[RevertLine]) -> Option<ErrorReport> {
-    let reverts_values = |row: &UndoneRow| row.is_written && row.weight > ChangeWeight::Touch;
     let rows = &result.rows;
-    if !rows.iter().any(UndoneRow::keeps_something) || rows.iter().any(reverts_values) {
+    if !rows.iter().any(UndoneRow::keeps_something) || rows.iter().any(UndoneRow::reverts_values) {
         return None;
     }
 
-    let report = if keeps_transaction(result) {
-        errors::target_not_revertible(&result.log)
+    let mut stays = rows.iter().flat_map(|row| &row.stays);
+    let mut report = if stays.any(|stay| stay.reason == StayReason::WithTransaction) {
+        errors::target_not_revertible()
     } else {
         errors::nothing_revertible()
     };
-    Some(report.set_detail(lines::summary(lines).join("\n")))
+    let mut detail = lines::summary(lines);
+    if let Some(obstacles) = unaudited_obstacles(result) {
+        detail.push(obstacles);
+        report = report.set_hint(errors::UNAUDITED_OBSTACLES_HINT);
+    }
+    Some(report.set_detail(detail.join("\n")))
 }
 
-fn keeps_transaction(result: &UndoResult) -> bool {
-    let mut stays = result.rows.iter().flat_map(|row| &row.stays);
-    stays.any(|stay| stay.reason == StayReason::WithTransaction)
+/// Describes the unaudited tables whose rows make something stay. No later entry can show them.
+fn unaudited_obstacles(result: &UndoResult) -> Option<String> {
+    let stays = result.rows.iter().flat_map(|row| &row.stays);
+    let causes = joined_causes(stays.map(|stay| &stay.causes));
+    let tables: HashSet<_> = causes.iter().map(|cause| cause.table).collect();
+    let unaudited = tables
+        .into_iter()
+        .filter(|table| current_log(*table).is_none());
+    let mut names: Vec<_> = unaudited.map(table_name).collect();
+    names.sort();
+    (!names.is_empty()).then(|| errors::unaudited_obstacles(&names.join(", ")))
 }

@@ -1,7 +1,6 @@
 //! Implements `undo_transaction`: a revert that fails wherever `revert_changes` would ask.
 
-use super::{attempt, explained, lines, selection};
-use crate::attachment::literal::text_array;
+use super::{attempt, explained, lines, selection, unconfirmed};
 use crate::engines::audit::table_name;
 use crate::error::{self, undo as errors};
 use crate::undo::model::outcome::UndoneRow;
@@ -11,7 +10,6 @@ use crate::undo::reading::already_undone;
 use crate::undo::reading::entries::{self, LoggedTransaction};
 use pgrx::PgSqlErrorCode;
 use pgrx::pg_sys::{Oid, panic::ErrorReport};
-use std::collections::BTreeSet;
 
 /// Returns the written rows.
 pub fn undo(target: Oid, entry: &str) -> Vec<UndoneRow> {
@@ -31,13 +29,10 @@ pub fn undo(target: Oid, entry: &str) -> Vec<UndoneRow> {
     let mut result = attempt::undo(&request);
     if !result.confirmations.is_empty() || result.rows.iter().any(UndoneRow::keeps_something) {
         let lines = lines::of(&result);
-        let items: BTreeSet<_> = lines
-            .iter()
-            .filter_map(|one| one.confirm_with.as_ref())
-            .collect();
         let call = request.as_arguments();
+        let ask = |items: &str| errors::unconfirmed_undo(items, &call);
         let report = conflict(&result.rows, &call)
-            .unwrap_or_else(|| errors::unconfirmed_undo(&text_array(items), &call));
+            .unwrap_or_else(|| unconfirmed(&request, &result, &lines, ask));
         error::raise(explained(report, &result, &lines));
     }
 
@@ -109,7 +104,10 @@ fn describe(stay: &Stay) -> String {
         }
         StayReason::Person => "deleting from a table of people erases the person".to_owned(),
         StayReason::Unaudited => "the log no longer records its table".to_owned(),
-        StayReason::WithParent | StayReason::WithTransaction | StayReason::AlreadyReverted => {
+        StayReason::WithParent
+        | StayReason::WithTransaction
+        | StayReason::AlreadyReverted
+        | StayReason::Coincidence => {
             format!("it {}", stay.reason.outcome())
         }
     }

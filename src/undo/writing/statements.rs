@@ -112,18 +112,15 @@ pub fn complete_inserts(
     let mut groups = BTreeMap::<_, Vec<_>>::new();
     for (index, columns) in omitted {
         let write = &writes[*index];
-        let key = targets[write.table].key_of(&write.wanted);
-        let rows = groups.entry((write.table, columns)).or_default();
-        rows.push((key, &write.wanted));
+        groups
+            .entry((write.table, columns))
+            .or_default()
+            .push(&write.wanted);
     }
 
     for ((table, columns), rows) in groups {
-        run(&[UndoCommand {
-            target: &targets[table],
-            operation: Operation::Update,
-            columns: columns.iter().cloned().collect(),
-            rows,
-        }]);
+        let columns = columns.iter().cloned().collect();
+        run(&[UndoCommand::update(&targets[table], columns, &rows)]);
     }
 }
 
@@ -222,7 +219,17 @@ pub fn run(commands: &[UndoCommand]) {
     );
 }
 
-impl UndoCommand<'_> {
+impl<'a> UndoCommand<'a> {
+    /// Sets the `columns` to their values in `rows`, which also have the current primary keys.
+    pub fn update(target: &'a UndoTarget, columns: Vec<String>, rows: &[&'a PackedRow]) -> Self {
+        UndoCommand {
+            target,
+            operation: Operation::Update,
+            columns: columns.into(),
+            rows: rows.iter().map(|row| (target.key_of(row), *row)).collect(),
+        }
+    }
+
     /// Returns the SQL of the command at the zero-based `position`, in a statement with a total of
     /// `commands` commands.
     fn sql(&self, position: usize, commands: usize) -> String {

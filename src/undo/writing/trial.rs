@@ -2,7 +2,6 @@
 //! that is rolled back.
 
 use super::statements::{self, UndoCommand};
-use crate::engines::audit::Operation;
 use crate::pg::catalog::quote_ident;
 use crate::pg::owner_rights;
 use crate::pg::transaction::subtransaction::{attempt_unless_locked, run_and_roll_back};
@@ -51,12 +50,7 @@ pub fn probe(
     name: &str,
 ) -> Vec<bool> {
     let write = || {
-        statements::run(&[UndoCommand {
-            target,
-            operation: Operation::Update,
-            columns: columns.into(),
-            rows: rows.iter().map(|row| (target.key_of(row), *row)).collect(),
-        }]);
+        statements::run(&[UndoCommand::update(target, columns.to_vec(), rows)]);
         is_set_by_trigger(target, rows, name)
     };
     attempt_unless_locked(|| run_and_roll_back(write)).unwrap_or_else(|_| vec![false; rows.len()])

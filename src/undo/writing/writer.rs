@@ -5,14 +5,16 @@
 
 use super::missing_values::explaining_missing_values;
 use super::schedule::{self, Edge};
-use super::statements;
+use super::statements::{self, UndoCommand};
+use crate::engines::audit::Operation;
 use crate::engines::rollup::write::levels;
 use crate::pg::transaction::open_statements;
-use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
+use crate::pg::transaction::subtransaction::{attempt, attempt_or_discard, sql_error_code};
 use crate::undo::model::plan::UndoPlan;
 use crate::undo::model::rollup_limits::AffectedLimits;
 use crate::undo::model::stay::Stay;
 use crate::undo::model::target::UndoRowId;
+use crate::undo::model::write::{UndoWrite, by_table};
 use pgrx::PgSqlErrorCode::ERRCODE_CHECK_VIOLATION;
 use pgrx::pg_sys::Oid;
 
@@ -22,6 +24,50 @@ pub struct WriteResult {
     /// The values that were not written after all, because they would violate a limit together with
     /// the new value of its rollup. The revert must start again, and keep them.
     pub over_limit: Vec<(UndoRowId, Stay)>,
+}
+
+/// Works like [`write`], and then repeats the UPDATEs of the numbers that a trigger has changed again.
+/// If an undo resets `albums.photos` and then removes a photo, the trigger that counts the photos
+/// subtracts it a second time. The repetition is rolled back if a trigger overrides it too.
+pub fn write_and_correct_counts(plan: &mut UndoPlan) -> WriteResult {
+    let result = write(plan);
+    for (table, own) in by_table(&plan.writes).filter(|_| result.over_limit.is_empty()) {
+        let target = &plan.targets[table];
+        for name in target
+            .numbers
+            .iter()
+            .filter(|name| target.columns[*name].bookkeeping.is_none())
+        {
+            let is_set = |write: &&UndoWrite| {
+                write.operation == Operation::Update && write.columns.contains(name)
+            };
+            let rows: Vec<_> = own
+                .iter()
+                .filter(is_set)
+                .map(|write| &write.wanted)
+                .collect();
+            let differing = || {
+                let mut found = Vec::new();
+                target.each_image(&rows, std::slice::from_ref(name), "", &mut |index, live| {
+                    if live.get(name) != rows[index].get(name) {
+                        found.push(rows[index]);
+                    }
+                });
+                found
+            };
+            let wrong = differing();
+            let correct = || {
+                statements::run(&[UndoCommand::update(target, vec![name.clone()], &wrong)]);
+                differing().is_empty().then_some(())
+            };
+            if !wrong.is_empty()
+                && let Err(failure) = attempt_or_discard(correct)
+            {
+                failure.rethrow();
+            }
+        }
+    }
+    result
 }
 
 pub fn write(plan: &mut UndoPlan) -> WriteResult {

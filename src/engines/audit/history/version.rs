@@ -10,7 +10,6 @@ use super::order;
 use super::reader::{HistoryReader, parsed_exactly};
 use super::replay::Replay;
 use crate::engines::audit::log::audited_tables::refuse_partition;
-use crate::engines::audit::log::note::GapCause;
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::operation::Operation;
 use crate::engines::audit::reading::columns::ColumnReplacement;
@@ -144,10 +143,8 @@ pub fn at_entry(
 /// audit triggers at all.
 fn is_pause(reader: &HistoryReader, gap: &HistoryBreak) -> bool {
     let mut later = reader.timeline.breaks_since(Some(gap.at));
-    matches!(
-        gap.cause,
-        Some(GapCause::TriggersOff | GapCause::TriggersOn)
-    ) && later.all(|one| one.kind != ChangeKind::Start)
+    gap.is_trigger_switch()
+        && later.all(|one| one.kind != ChangeKind::Start)
         && recording::is_on(reader.table)
 }
 

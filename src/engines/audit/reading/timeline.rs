@@ -52,6 +52,13 @@ pub struct HistoryBreak {
 }
 
 impl HistoryBreak {
+    pub fn is_trigger_switch(&self) -> bool {
+        matches!(
+            self.cause,
+            Some(GapCause::TriggersOff | GapCause::TriggersOn)
+        )
+    }
+
     pub fn reason(&self) -> String {
         format!("{} at {}", self.what, note::moment(self.at))
     }
