@@ -14,7 +14,12 @@ from oscar.test import factories
 from oscar_check import add_customer, objects
 from report import Report, Tables, rows, sql
 
-REVERT = "SELECT count(*) FROM community_core.revert_changes('public_audit.audit_log', context => %s)"
+REVERT = "SELECT count(*) FROM community_core.revert_changes('public_audit.audit_log', context => %s, confirm => %s::text[])"
+ASKED = """
+SELECT DISTINCT confirm_with FROM community_core.revert_changes('public_audit.audit_log', context => %s, dry_run => true)
+WHERE confirm_with IS NOT NULL ORDER BY 1"""
+# The only questions that have a true reason. The log excludes the customer's password.
+QUESTIONS = {"delete a customer": ["inexact public.auth_user"]}
 
 
 def fill_shop() -> None:
@@ -90,10 +95,13 @@ def check_revert(report: Report, tables: Tables, clerk: User, name: str) -> None
         MISTAKES[name]()
     changed = {table for table, _ in before ^ rows(tables)}
     try:
-        sql(REVERT, context)
+        asked = [item for (item,) in sql(ASKED, context)]
+        sql(REVERT, context, QUESTIONS.get(name, []))
     except DatabaseError as error:
         report.expect_none(f"revert: {name}", error)
     else:
+        if name in QUESTIONS:
+            report.expect_none(f"ask: {name}", set(asked) ^ set(QUESTIONS[name]))
         report.expect_none(f"revert: {name} (tables: {len(changed)})", sorted(before ^ rows(tables)) if changed else "nothing had changed")
 
 

@@ -26,7 +26,9 @@ A column without a foreign key counts as one if the personal data map declares i
 was written or its parent deleted since the request began, and the log's option `ignore_references` does not list it.
 One warning lists the undeclared columns that make something stay.
 A partial revert raises a warning. If the result could differ from the former state in a way that the log cannot repair, the
-call needs the confirmation `inexact <table>`, and the refusal's DETAIL says why.
+call needs the confirmation `inexact <table>`, and the refusal's DETAIL says why. That applies if a trigger makes a change that was not
+planned, if the log lacks an excluded value or unaudited children, if a number or a deleted row may only look reverted, or if a
+number would go back while an inserted row stays.
 
 It writes with the caller's privileges and under row-level security. Its writes are audited, so a revert can be reverted. Their
 context begins with `undo of`, unless the session has set one. Rollups and generated columns are recomputed, and identity keys
@@ -46,13 +48,14 @@ Arguments:
   the error with which the commit would fail.
 - confirm: Must contain each value of the result's column `confirm_with`. An item that is not needed is ignored.
   An item such as `set null pages.updated_by_id` treats that key as ON DELETE SET NULL, also in a dry run.
-  An item such as `skip jobs` ignores the entries of that table, which may have been dropped.
+  An item such as `skip jobs` ignores the entries of that table, which may have been dropped, and whatever triggers do to it.
 
 Returns: For each changed row and transaction, a line for each reason why something stays, and a line for what is written. What
 stays comes first. `action` is `restore`, `remove` or `update`, and `columns` lists the columns that the line is about.
 `outcome` is `reverted`, `partly reverted`, `already reverted`, `changed since`, `deleted since`, `value taken`,
 `still referenced`, `parent missing`, `check violated`, `erased`, `erasure waiting`, `consent`, `person`, `not audited`, `stays with parent`,
-`stays with transaction`, or `inexact` for a row that is not written and needs a confirmation. Later releases may add values. `later_entry`, `later_actor` and `later_context` describe the last
+`stays with transaction`, or `inexact` for a row that is not written and needs a confirmation. A last line `can be skipped` offers the
+item `skip <table_name>` instead of its `confirm_with`. Later releases may add values. `later_entry`, `later_actor` and `later_context` describe the last
 entry that is responsible, as far as the caller may select it from the log. `confirm_with` is `partial` if the line's change
 stays, a count such as `11 consents` or `1 consent` if it restores a consent, `tree public.pages` if that tree breaks, or
 `inexact public.posts`.
@@ -71,8 +74,8 @@ Errors:
 - 54000: The call would need more than 4 GB of memory.
 - 55000: A confirmation is missing. Something stays, and nothing else is left to revert. The context shares a transaction with
   another context. A consent would be restored, and the caller does not own its table, or a rollup or trigger restores it. A required
-  value was pruned or stored as a hash, or its column was converted or replaced. The table was truncated or had unaudited changes
-  since. The transaction dropped a column, changed a GENERATED ALWAYS key, wrote a table of a module, or inserted or updated a row
+  value was pruned or stored as a hash, or its column was converted or replaced. The table was truncated or its auditing was stopped
+  since, or its audit triggers are disabled. The transaction dropped a column, changed a GENERATED ALWAYS key, wrote a table of a module, or inserted or updated a row
   without a primary key. The log lacks `transaction_id`. A `json[]` or `jsonb[]` to write has an array as an element.
 
 Example:
@@ -147,8 +150,8 @@ other row. The write is audited with the context `restore of entry <entry>`, unl
 A column keeps its current value if it is excluded, was added since, or has only a hash in the log. A timestamp such as
 `updated_at` gets the current time, and `lock_version` increases by one. Rollups and generated columns are recomputed.
 A column requires an override if its former value cannot be restored exactly: a migration has converted, replaced or backfilled
-it, a deleted row had a hash or an excluded secret there, a restored column is named after that secret, or it
-references a key that another row has taken since.
+it, a deleted row had a hash or an excluded value there, it is excluded and an UPDATE changed it together with a restored column, or it
+references a key that another row has taken since. A required password gets a random value instead.
 
 It warns if the version was never committed, if excluded secrets remain unchanged in an existing row, and if it restores a
 deleted row although the audit triggers were disabled for a while.

@@ -259,7 +259,10 @@ fn review_history(
     };
     let mut migrations = Migrations::default();
     for name in &target.added {
-        if has_dropped_value && migrations.is_filled(&own, name, Writers::WithoutActor) {
+        if has_dropped_value
+            && target.is_restored_exactly(name)
+            && migrations.is_filled(&own, name, Writers::WithoutActor)
+        {
             require(name, errors::migrated(&target.name, name, "added"));
         }
     }

@@ -26,7 +26,7 @@ DROP TRIGGER refuse ON books;
 ALTER TABLE books ALTER price TYPE bigint;
 
 SET client_min_messages = error;
-SELECT test.equal(lines($$SELECT * FROM revert_changes('public_audit.audit_log', context => 'loop', confirm => '{partial}')
+SELECT test.equal(lines($$SELECT * FROM revert_changes('public_audit.audit_log', context => 'loop', confirm => '{partial, inexact public.books}')
                           WHERE outcome <> 'reverted'$$),
     'books 1 {price} changed since; books 13 value taken; shelves 1 still referenced');
 SELECT test.equal(array_agg(id ORDER BY id), '{1, 13}', 'the books that differ') FROM (TABLE before EXCEPT TABLE books) differing;

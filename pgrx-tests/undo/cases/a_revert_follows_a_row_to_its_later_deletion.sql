@@ -28,7 +28,7 @@ RETURN (SELECT string_agg(key || ' ' || outcome, ', ' ORDER BY key, outcome) FRO
 
 CALL request('close', $$UPDATE tickets SET state = 'closed' WHERE id < 3; INSERT INTO notes VALUES (10, 1), (20, 2)$$);
 DELETE FROM tickets WHERE id = 1;
-SELECT test.equal(outcomes('close'), '1 deleted since, 10 already reverted, 2 reverted, 20 reverted');
+SELECT test.equal(outcomes('close'), '1 deleted since, 10 inexact, 2 reverted, 20 reverted');
 
 CALL request('moved', $$UPDATE tickets SET state = 'closed' WHERE id = 3$$);
 CALL request('', 'UPDATE tickets SET id = 33 WHERE id = 3', 'INSERT INTO tickets VALUES (3)', 'DELETE FROM tickets WHERE id = 3');

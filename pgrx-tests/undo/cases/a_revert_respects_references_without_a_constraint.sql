@@ -94,7 +94,7 @@ CREATE TRIGGER announce AFTER UPDATE ON posts FOR EACH ROW EXECUTE FUNCTION anno
 CREATE VIEW likes_read AS SELECT seq_tup_read + idx_tup_fetch AS likes FROM pg_stat_xact_user_tables WHERE relname = 'Likes';
 BEGIN;
 TABLE likes_read \gset
-SELECT test.equal(lines(revert('posts', '{partial}')), 'posts 50 reverted; posts 50 {title} reverted; posts 51 still referenced by 16');
+SELECT test.equal(lines(revert('posts', '{partial, skip comments}')), 'posts 50 reverted; posts 50 {title} reverted; posts 51 still referenced by 16');
 SELECT test.holds(likes - :likes < 10, 'only the new like is read') FROM likes_read;
 COMMIT;
 

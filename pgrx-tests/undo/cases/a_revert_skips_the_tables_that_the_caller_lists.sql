@@ -19,6 +19,6 @@ DROP TABLE events;
 SELECT test.fails(revert('prices', '{partial}'), '55000', $$TRUNCATE.*confirm => ARRAY\['skip public."Jobs"'\]$$);
 SELECT test.fails(revert('prices', ARRAY['skip public."Jobs"']), '55000', 'no recorded primary key.*skip public.views');
 SELECT test.fails(revert('prices', '{skip job}'), '42P01');
-SELECT test.equal(offer, '{partial, skip Jobs, skip views}', 'the hint keeps the items') FROM refusal(revert('prices', '{skip Jobs, skip views}'));
+SELECT test.equal(offer, '{inexact public.prices, partial, skip Jobs, skip views}', 'the hint keeps the items') FROM refusal(revert('prices', '{skip Jobs, skip views}'));
 SELECT test.equal(lines(revert('prices', '{skip Jobs, skip views, skip events_1, skip mail.Jobs, skip cache}')), 'prices 1 {cents} reverted');
 SELECT test.equal(count(*), 1, 'rows of a skipped table') FROM mail."Jobs";

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Nobody has touched the values since each mistake, and the log has them. The application's triggers keep save times, versions
 -- and counts, and fill a skipped outbox. A worker empties a skipped queue. The owner is no superuser.
 \ir ../reverting.sql
@@ -13,6 +14,8 @@ CREATE TABLE photos (id int PRIMARY KEY, album_id int REFERENCES albums ON UPDAT
 CREATE TABLE likes (id int PRIMARY KEY, album_id int REFERENCES albums ON UPDATE CASCADE ON DELETE CASCADE);
 CREATE TABLE outbox (id serial PRIMARY KEY, event text, is_latest boolean DEFAULT true);
 CREATE TABLE jobs (id serial PRIMARY KEY);
+CREATE INDEX ON likes (album_id);
+CREATE INDEX ON albums (shelf_id);
 SELECT create_rollup('albums', 'likes', 'count(*)', 'likes'), create_rollup('shelves', 'albums', 'count(*)', 'albums');
 
 CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.updated_at := clock_timestamp(); RETURN NEW; END $$;
@@ -70,3 +73,12 @@ CALL is_one_call('DELETE FROM photos WHERE id = 1');
 CALL is_one_call('INSERT INTO photos VALUES (4, 1), (5, 4)');
 CALL is_one_call('UPDATE photos SET album_id = 4 WHERE id < 3');
 CALL is_one_call($$INSERT INTO albums (id, title) VALUES (5, 'Import')$$, 'INSERT INTO photos VALUES (6, 5), (7, 5)', 'DELETE FROM photos WHERE id = 3');
+CALL is_one_call('DELETE FROM photos; DELETE FROM albums');
+CALL is_one_call('WITH album AS (DELETE FROM albums WHERE id = 1) DELETE FROM photos WHERE album_id = 1');
+
+-- An audited outbox and an audited queue need an item each.
+SELECT audit_tables(tables => '{outbox, jobs}');
+CALL mistake('0', $$UPDATE albums SET title = 'Test'; INSERT INTO jobs DEFAULT VALUES$$);
+CALL later('worker', 'DELETE FROM jobs');
+SELECT test.equal(offer, '{skip public.jobs, skip public.outbox}') FROM refusal(undo());
+SELECT test.equal(state, NULL, detail) FROM refusal(undo('{skip jobs, skip outbox}'));

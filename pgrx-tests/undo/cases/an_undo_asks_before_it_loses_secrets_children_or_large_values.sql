@@ -28,9 +28,13 @@ SELECT test.fails(format($$SELECT restore_row('links', '1', %L)$$, entry), '5500
 SELECT test.equal(restore_row('links', '1', entry, '{"password": null}'), '{"id": 1}') FROM audit_history('links', '1');
 SELECT test.equal(lines(revert('links')), 'links 1 already reverted');
 
--- A random password, a view count and a session need no confirmation.
+-- A random password needs a confirmation, except in restore_row. Sessions do until the owner skips them. A view count does not.
 CALL mistake('0', 'DELETE FROM users');
-SELECT test.equal(lines(revert('users')), 'users 1 reverted');
+SELECT test.holds(detail ~ '"password".*user_sessions' AND detail !~ 'views' AND hint !~ 'skip', detail) FROM refusal(revert('users'));
+SELECT test.holds(detail !~ 'user_sessions', detail) FROM refusal(revert('users', '{skip user_sessions}'));
+SELECT audit_tables(skip => '{user_sessions}');
+SELECT test.holds(detail ~ '^inexact public.users: column "password"[^\n]*$', detail) FROM refusal(revert('users'));
+SELECT test.equal(restore_row('users', '1', entry), '{"id": 1}') FROM audit_history('users', '1');
 
 CALL mistake('0', 'DELETE FROM projects');
 SELECT test.equal(ARRAY(SELECT child[1] FROM regexp_matches(detail, 'had rows in public.(\w+)', 'g') AS child), '{grants, members, projects_tags}')

@@ -36,11 +36,15 @@ ROLLBACK;
 
 SELECT test.equal(lines(replace(:'both', '{}', '{inexact public.albums}')), 'albums 1 reverted; albums 2 {is_private} inexact');
 
--- A column that only its default has filled, or a signed-in user, is no backfill.
+-- A column that only its default has filled, is no backfill. A signed-in user's UPDATE counts only for a restored row.
+CALL mistake('0', $$UPDATE albums SET title = 'Test' WHERE id = 3$$);
+SELECT revert('albums') AS title \gset
 CALL mistake('0', 'DELETE FROM albums WHERE id = 4');
 ALTER TABLE albums ADD colour text DEFAULT 'grey';
+SELECT test.equal(array_agg(confirm_with), '{NULL}') FROM revert_changes('albums', context => currval('requests')::text, dry_run => true);
 CALL later('31', $$UPDATE albums SET colour = 'red'$$);
-SELECT test.equal(lines(revert('albums')), 'albums 4 reverted');
+SELECT test.holds(detail ~ '^inexact public.albums: column "colour"', detail) FROM refusal(revert('albums'));
+SELECT test.equal(lines(:'title'), 'albums 3 {title} reverted');
 
 -- The source of a backfill still exists.
 CREATE TABLE notes (id int PRIMARY KEY, is_private boolean);

@@ -20,12 +20,14 @@ CREATE TRIGGER announce AFTER INSERT ON payments EXECUTE FUNCTION run('INSERT IN
 CREATE TRIGGER announce AFTER UPDATE ON shops EXECUTE FUNCTION run('INSERT INTO outbox VALUES (2)');
 SELECT audit_tables(tables => '{shops, payments}');
 
--- New rows, sessions, a rollup and a cascade need no confirmation.
+-- New rows, a rollup and a cascade need no confirmation. Sessions do until they are skipped.
 INSERT INTO sessions VALUES (1);
 CALL mistake('0', $$DELETE FROM payments; UPDATE shops SET slug = 'b'$$);
+SELECT test.equal(offer, '{inexact public.sessions}') FROM refusal(undo());
+SELECT audit_tables(tables => '{payments}', skip => '{sessions}');
 SELECT test.equal(lines(undo()), 'payments 1 reverted; shops a {slug} reverted');
 
--- A rollup explains an update only if its children have changed, as the tills do for the branches.
+-- A rollup explains only its own updates, also if the trigger's table feeds it.
 CREATE TABLE branches (id int PRIMARY KEY, total int DEFAULT 0, fees int DEFAULT 0);
 INSERT INTO branches VALUES (1);
 ALTER TABLE tills ADD branch_id int DEFAULT 1 REFERENCES branches;
@@ -35,6 +37,13 @@ SELECT test.equal(lines(undo()), 'payments 1 reverted');
 CREATE TRIGGER charge AFTER UPDATE ON shops EXECUTE FUNCTION run('UPDATE branches SET fees = fees + 1');
 CALL mistake('0', $$UPDATE shops SET slug = 'b'$$);
 SELECT test.equal(offer, '{inexact public.branches}') FROM refusal(undo());
+
+CREATE TRIGGER tip AFTER INSERT ON payments EXECUTE FUNCTION run('UPDATE branches SET fees = fees + 1');
+CALL mistake('0', 'DELETE FROM payments');
+SELECT test.equal(offer, '{inexact public.branches}') FROM refusal(undo());
+DROP TRIGGER tip ON payments;
+SELECT test.equal(lines(undo()), 'payments 1 reverted');
+SELECT test.equal(total, 1, 'the restored payment') FROM branches;
 
 CREATE TRIGGER charge AFTER INSERT ON payments EXECUTE FUNCTION run('UPDATE wallets SET balance = balance - 10');
 CALL mistake('0', 'DELETE FROM payments');

@@ -1,5 +1,5 @@
 -- modules: none
--- Triggers stamp a note, announce its edits, and check it. A team's key cascades to a newer note.
+-- Triggers stamp a note, announce its edits in a skipped table, and check it. A team's key cascades to a newer note.
 \ir ../reverting.sql
 CREATE TABLE teams (slug text PRIMARY KEY);
 CREATE TABLE notes (id int PRIMARY KEY, team text REFERENCES teams ON UPDATE CASCADE, body text, changed_at timestamptz, edited_at timestamptz);
@@ -14,7 +14,7 @@ CREATE TRIGGER stamp BEFORE INSERT OR UPDATE ON notes FOR EACH ROW EXECUTE FUNCT
 CREATE TRIGGER announce AFTER UPDATE OF body ON notes FOR EACH ROW EXECUTE FUNCTION announce();
 CREATE TRIGGER nothing BEFORE UPDATE ON teams FOR EACH ROW EXECUTE FUNCTION nothing();
 CREATE CONSTRAINT TRIGGER checked AFTER UPDATE ON notes DEFERRABLE FOR EACH ROW EXECUTE FUNCTION nothing();
-SELECT audit_tables();
+SELECT audit_tables(skip => '{notices}');
 
 CALL mistake('0', $$UPDATE notes SET body = 'wrong'$$);
 BEGIN;

@@ -98,7 +98,7 @@ SELECT test.fails(latest(), '55000', 'TRUNCATE'), test.fails(:'unpin', '55000', 
 DELETE FROM likes;
 ALTER TABLE likes DISABLE TRIGGER USER;
 ALTER TABLE likes ENABLE TRIGGER USER;
-SELECT test.fails(latest(), '55000', 'switched');
+SELECT test.fails(latest(), '55000', 'inexact public.likes');
 
 CREATE FUNCTION shout() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.body := NEW.body || '!'; RETURN NEW; END $$;
 CREATE TRIGGER shout BEFORE UPDATE ON replies FOR EACH ROW EXECUTE FUNCTION shout();

@@ -54,9 +54,8 @@ INSERT INTO photos VALUES (1, 1), (2, 1);
 CALL mistake('0', 'DELETE FROM albums; DELETE FROM photos');
 BEGIN;
 ALTER TABLE albums ADD CHECK (photo_count <= 2);
-SELECT test.fails(revert('albums'), '23514', 'DISABLE TRIGGER "Tally"');
+SELECT test.equal(state, '23514'), hinted(hint, revert('albums')) AS hint FROM refusal(revert('albums')) \gset
 ROLLBACK;
-SELECT test.equal(state, '55000'), hinted(hint, revert('albums')) AS hint FROM refusal(revert('albums')) \gset
 \set said `psql -XAtq -c :'hint' 2>&1`
 SELECT test.holds(:'said' !~ 'WARNING|ERROR' AND (SELECT photo_count FROM albums) = 2, :'said');
 SELECT test.equal(tgenabled, 'A') FROM pg_trigger WHERE tgname = 'Tally';

@@ -18,7 +18,7 @@ SELECT min(entry::int) AS entry FROM audit_feed('boards') \gset
 CALL later('31', $$INSERT INTO questions VALUES (4, NULL, 'a')$$);
 SELECT test.equal(preview('questions'), 'boards 1 {total} stays with transaction by 31; questions 1 value taken by 31; '
                                         'questions 2 {place} stays with transaction by 31; questions 3 reverted');
-SELECT test.fails(format($$SELECT revert_changes('questions', %L, confirm => '{partial}')$$, :entry), '55000', 'pass the audit log public_audit.audit_log');
+SELECT test.fails(format($$SELECT revert_changes('questions', %L, confirm => '{partial}')$$, :entry), '55000', 'other changes stay too First revert the later changes');
 SELECT test.equal(lines(format($$SELECT * FROM revert_changes('public_audit.audit_log', %L, dry_run => true)$$, :entry)),
                   'boards 1 {total} reverted; questions 1 value taken by 31; questions 2 {place} reverted');
 SELECT test.fails(revert('tags'), '22023', 'it changed public.boards, public.questions');
@@ -46,7 +46,7 @@ SELECT test.equal(lines(revert('questions', '{partial}')), 'authors 7 person; jo
 -- The board pointed to each imported question in turn, and one of them was deleted since.
 CALL mistake('job', 'INSERT INTO questions VALUES (20); UPDATE boards SET last_id = 20', 'INSERT INTO questions VALUES (21); UPDATE boards SET last_id = 21');
 DELETE FROM questions WHERE id = 20;
-SELECT test.equal(lines(revert('questions')), 'boards 1 {last_id} reverted; boards 1 {last_id} reverted; questions 20 already reverted; questions 21 reverted');
+SELECT test.equal(lines(revert('questions', '{inexact public.questions}')), 'boards 1 {last_id} reverted; boards 1 {last_id} reverted; questions 20 inexact; questions 21 reverted');
 SELECT test.equal(last_id, NULL) FROM boards;
 
 -- One erased person does not keep a bulk edit of the others.

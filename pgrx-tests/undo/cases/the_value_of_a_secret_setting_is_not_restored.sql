@@ -9,7 +9,8 @@ SELECT audit_changes('settings'), audit_changes('options');
 CREATE VIEW shown AS SELECT string_agg(concat_ws(' ', name, value, remark), ', ' ORDER BY name) AS settings FROM settings;
 
 UPDATE settings SET value = value || '!', remark = 'edited';
-SELECT confirmed(VARIADIC '{}') \gexec
+SELECT test.fails(confirmed(VARIADIC '{}'), '55000');
+SELECT confirmed('inexact public.settings') \gexec
 SELECT test.equal(settings, 'api_token hush1!, language en') FROM shown;
 SELECT restore_row('settings', 'api_token', min(id)::text) FROM audit_log WHERE record_id = 'api_token';
 SELECT test.equal(settings, 'api_token hush1! edited, language en') FROM shown;
@@ -25,7 +26,8 @@ SELECT restore_row('settings', 'api_token', last_entry(), '{"value": "hush3"}');
 SELECT test.equal(settings, 'api_token hush3 edited, language en') FROM shown;
 
 DELETE FROM options;
-SELECT confirmed(VARIADIC '{}') \gexec
+SELECT test.fails(confirmed(VARIADIC '{}'), '55000');
+SELECT confirmed('inexact public.options') \gexec
 SELECT test.holds(value ~ '^[0-9a-f]{32,}$', 'a random password') FROM options WHERE id = 1;
 SELECT test.equal(value, 'red') FROM options WHERE id = 2;
 SELECT test.equal(count(*), 0, 'entries with a secret') FROM audit_log l WHERE l::text ~ 'hush';

@@ -265,7 +265,9 @@ impl StayingRows {
             return;
         };
         let target = later.target;
-        let deleted = later.deleted_rows(writes);
+        let missing = writes.iter().filter(|write| write.is_missing());
+        let keys = missing.map(|write| target.key_text(&write.expected));
+        let deleted = later.last_rows(Operation::Delete, &keys.collect());
         for write in writes {
             if write.is_deleted_since
                 || write

@@ -10,15 +10,12 @@
 //! task would belong to whichever member has the user's id. The log does not record foreign keys,
 //! but the catalog shows which transaction created each one.
 
-use crate::attachment::table::Table;
 use crate::engines::audit::scope::ListedTable;
 use crate::engines::audit::{OpenLog, Operation, table_name};
 use crate::error::undo as errors;
 use crate::pg::catalog::quote_ident;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Snapshot};
-use crate::text::generic_key;
-use crate::text::table_name::spells_table;
 use crate::undo::model::findings::Findings;
 use crate::undo::model::foreign_key::{TargetForeignKey, new_parent};
 use crate::undo::model::plan::UndoPlan;
@@ -70,31 +67,32 @@ impl Migrations {
             writes,
             ..
         } = *own;
-        for write in writes.iter().filter(|write| !write.only_touches(target)) {
-            for name in &target.added {
-                let is_outdated = match write.operation {
-                    Operation::Update => {
-                        self.is_filled(own, name, Writers::WithoutActor)
-                            && (target.purpose == WritePurpose::Revert
-                                || was_filled_alone(own, name))
-                    }
-                    // The log has the initial value, so the row itself shows whether it was edited.
-                    _ if write.expected.has(name) => write.changed.contains(name),
-                    _ => self.is_filled(own, name, Writers::Anyone),
-                };
-                if is_outdated && write.operation == Operation::Delete {
-                    let inexact =
-                        findings.inexact(table.oid, errors::later_column(&target.name, name));
-                    inexact.also_if_removed().add_writes(target, [write]);
-                } else if is_outdated {
-                    findings.in_writes(
-                        target,
-                        name,
-                        [write],
-                        errors::migrated(&target.name, name, "added"),
-                    );
+        for name in target
+            .added
+            .iter()
+            .filter(|name| target.is_restored_exactly(name))
+        {
+            let is_outdated = |write: &&UndoWrite| match write.operation {
+                Operation::Update => {
+                    !write.only_touches(target)
+                        && self.is_filled(own, name, Writers::WithoutActor)
+                        && (target.purpose == WritePurpose::Revert || was_filled_alone(own, name))
                 }
-            }
+                // The log has the initial value, so the row itself shows whether it was edited.
+                _ if write.expected.has(name) => write.changed.contains(name),
+                _ => self.is_filled(own, name, Writers::Anyone),
+            };
+            let outdated = writes.iter().filter(is_outdated);
+            let (removed, others): (Vec<_>, _) =
+                outdated.partition(|write| write.operation == Operation::Delete);
+            let inexact = findings.inexact(table.oid, errors::later_column(&target.name, name));
+            inexact.also_if_removed().add_writes(target, removed);
+            findings.in_writes(
+                target,
+                name,
+                others,
+                errors::migrated(&target.name, name, "added"),
+            );
         }
 
         // An undo is refused after any other gap, and `restore_row` has its own rules.
@@ -128,8 +126,7 @@ impl Migrations {
     }
 
     /// Checks whether the key was created after the undone transaction, unless it was evidently only
-    /// created again: its parent table is older, and other rows have kept their references or the
-    /// column is named after that table.
+    /// created again: its parent table is older, and other rows have kept their references.
     fn may_have_other_parent(&mut self, key: &TargetForeignKey, own: &TableWrites) -> bool {
         let oid = key.constraint.oid;
         let read = || {
@@ -165,8 +162,7 @@ impl Migrations {
         }
         let search = || {
             let is_rewritten = |name: &String| own.has_update(name, &[], Writers::WithoutActor);
-            let is_plausible = is_named_after_parent(key) || has_reference(target, key);
-            !is_plausible || key.child_columns.iter().any(is_rewritten)
+            !has_reference(target, key) || key.child_columns.iter().any(is_rewritten)
         };
         is_parent_newer || *self.has_other_parent.entry(oid).or_insert_with(search)
     }
@@ -183,12 +179,6 @@ fn was_filled_alone(own: &TableWrites, name: &str) -> bool {
             && !target.added.contains(one)
     });
     own.has_update(name, &older, Writers::WithoutActor)
-}
-
-fn is_named_after_parent(key: &TargetForeignKey) -> bool {
-    let stem = generic_key::stem(&key.child_columns[0]);
-    stem.zip(Table::of(key.constraint.referenced))
-        .is_some_and(|(stem, parent)| spells_table(&stem.concat(), &parent.name.relation))
 }
 
 fn has_reference(target: &UndoTarget, key: &TargetForeignKey) -> bool {

@@ -82,27 +82,22 @@ impl<'a> OwnEntries<'a> {
         }
 
         let mut by_oid = self.read(&planned);
+        for (index, writes) in by_table(&plan.writes) {
+            let target = &plan.targets[index];
+            let entries = by_oid.remove(&target.table.oid).unwrap_or_default();
+            compare_table(plan, target, writes, entries, values, findings);
+        }
         for table in &self.tables {
-            let own =
-                by_table(&plan.writes).find(|(at, _)| table.includes(plan.targets[*at].table.oid));
-            let writes = own.map_or(&[][..], |(_, writes)| writes);
-            let entries = by_oid.remove(&table.oid).unwrap_or_default();
-            if entries.is_empty() && writes.is_empty() {
-                continue;
-            }
-
-            let recording = table.recording.clone().unwrap_or_default();
-            let target = UndoTarget::of(table.oid, &recording, &plan.catalog.derived);
-            if target.key.is_empty() {
-                compare_keyless(plan, &target, writes, entries, findings);
-            } else {
-                compare_keyed(plan, &target, writes, entries, values, findings);
+            if let (Some(entries), Some(recording)) = (by_oid.remove(&table.oid), &table.recording)
+            {
+                let target = UndoTarget::of(table.oid, recording, &plan.catalog.derived);
+                compare_table(plan, &target, &[], entries, values, findings);
             }
         }
     }
 }
 
-fn compare_keyed(
+fn compare_table(
     plan: &UndoPlan,
     target: &UndoTarget,
     writes: &[UndoWrite],
@@ -110,6 +105,10 @@ fn compare_keyed(
     values: &mut TriggerValues,
     findings: &mut Findings,
 ) {
+    let compared = plan.compared_columns(target);
+    if target.key.is_empty() {
+        return compare_keyless(target, &compared, writes, entries, findings);
+    }
     let mut tallies = Tallies::new(&target.key, target.has_deferrable_key());
     for entry in entries {
         let [old, new] = images(target, entry);
@@ -123,7 +122,6 @@ fn compare_keyed(
         (target.key_text(write.row()), is_update)
     };
     let planned: HashMap<_, _> = writes.iter().map(|one| (by_key(one), one)).collect();
-    let compared = plan.compared_columns(target);
     for change in tallies.finish() {
         let (before, after) = match change {
             Ok(change) => (change.before, change.after),
@@ -167,13 +165,12 @@ fn compare_keyed(
 /// Such a table has no key to read its restored rows back by. So the planned INSERTs must equal the
 /// logged ones, in number and in the values of each column.
 fn compare_keyless(
-    plan: &UndoPlan,
     target: &UndoTarget,
+    compared: &[String],
     writes: &[UndoWrite],
     entries: Vec<UndoEntry>,
     findings: &mut Findings,
 ) {
-    let compared = plan.compared_columns(target);
     let mut inserted = Vec::new();
     for entry in entries {
         let is_harmless = match images(target, entry) {
@@ -182,7 +179,7 @@ fn compare_keyless(
                 true
             }
             [Some(old), Some(new)] => {
-                unplanned_columns(target, &compared, compared.clone(), [&old, &new]).is_empty()
+                unplanned_columns(target, compared, compared.to_vec(), [&old, &new]).is_empty()
             }
             [Some(_), None] => false,
         };
@@ -194,7 +191,7 @@ fn compare_keyless(
         return report_row(target, None, inserted.len() > writes.len(), findings);
     }
 
-    for name in &compared {
+    for name in compared {
         let planned: Vec<_> = writes.iter().map(|write| write.wanted.get(name)).collect();
         let actual = inserted.iter().map(|row| row.get(name)).collect();
         if !planned.contains(&None)

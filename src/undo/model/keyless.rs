@@ -1,7 +1,7 @@
 //! Finds rows by their values in a table without a primary key. An undo uses this to detect that
-//! deleted rows were already restored, and to verify its own INSERTs.
+//! deleted rows were already restored.
 
-use super::column::{INTEGERS, TargetColumn};
+use super::column::INTEGERS;
 use super::target::UndoTarget;
 use super::write::UndoWrite;
 use crate::engines::audit::{self, in_entry_format};
@@ -10,17 +10,13 @@ use crate::pg::query;
 use pgrx::pg_sys;
 use std::collections::BTreeSet;
 
-/// Counts the table's rows that equal a row that `writes` would insert. Compares the audited
-/// columns that `is_compared` accepts and all writes have, except generated and rollup columns.
-pub fn count(
-    target: &UndoTarget,
-    writes: &[UndoWrite],
-    is_compared: impl Fn(&str, &TargetColumn) -> bool,
-) -> usize {
+/// Checks whether the table has a row that equals one that `writes` would insert. Compares the audited
+/// columns that all writes have, except generated, rollup and bookkeeping columns.
+pub fn has_equal_row(target: &UndoTarget, writes: &[UndoWrite]) -> bool {
     let mut columns = target.audited();
     columns.retain(|name| {
         let column = &target.columns[name];
-        is_compared(name, column)
+        !column.is_bookkeeping_by_name()
             && !column.is_computed()
             && writes.iter().all(|write| write.wanted.has(name))
     });
@@ -49,7 +45,7 @@ pub fn count(
         }
     };
 
-    let mut sql = format!("SELECT count(*) FROM {} r", target.name);
+    let mut sql = format!("SELECT count(*) > 0 FROM {} r", target.name);
     if !columns.is_empty() {
         sql += &format!(
             " WHERE EXISTS (SELECT FROM unnest($1) u (image), {} WHERE {})",
@@ -57,8 +53,6 @@ pub fn count(
             columns.iter().map(test).collect::<Vec<_>>().join(" AND ")
         );
     }
-    let found = in_entry_format(target.table.owner, || {
-        query::values::<i64>(&sql, &[Vec::from_iter(rows).into()])
-    });
-    found.iter().sum::<i64>() as usize
+    let find = || query::is_true(&sql, &[Vec::from_iter(rows).into()]);
+    in_entry_format(target.table.owner, find)
 }

@@ -271,8 +271,7 @@ impl<'a> Undo<'a> {
     /// had an INSERT since, and contains a row equal to a deleted one. Under REPEATABLE READ, only
     /// the latest snapshot shows the rows of a concurrent undo that we waited for.
     fn refuse_duplicates(&self, target: &UndoTarget, writes: &[UndoWrite]) {
-        let has_equal_row =
-            || keyless::count(target, writes, |_, column| !column.is_bookkeeping_by_name()) > 0;
+        let has_equal_row = || keyless::has_equal_row(target, writes);
         let has_insert = || {
             let inserts = self.latest_without_key(Operation::Insert, self.time);
             inserts.get(&target.table.oid) > Some(&target.last_change)

@@ -55,47 +55,27 @@ impl LaterEntries<'_> {
         }
     }
 
-    /// Returns the last values of each deleted row that `writes` would update, by its key as text.
-    pub fn deleted_rows(&self, writes: &[UndoWrite]) -> HashMap<String, PackedRow> {
-        let missing = writes
-            .iter()
-            .filter(|one| one.operation == Operation::Update && one.is_missing());
-        let keys: HashSet<_> = missing
-            .map(|one| self.target.key_text(&one.expected))
-            .collect();
-        let mut rows = HashMap::new();
-        if !keys.is_empty() {
-            entries::each_of_rows(
-                self.layout,
-                self.table,
-                &keys,
-                Some(self.first),
-                &mut |entry| {
-                    if let (Operation::Delete, Some(old)) = (entry.operation, entry.old) {
-                        let old = self
-                            .table
-                            .with_current_names(old, entry.moment.unwrap_or(self.first));
-                        rows.insert(self.target.key_text(&old), old);
-                    }
-                },
-            );
-        }
-        rows
-    }
-
-    /// Returns the values with which later transactions last inserted the rows with these `keys`,
-    /// by key as text.
-    pub fn inserted_rows(&self, keys: &HashSet<String>) -> HashMap<String, PackedRow> {
-        let mut inserts = Vec::new();
+    /// Returns the values with which later transactions last inserted or deleted the rows with these
+    /// `keys`, by key as text.
+    pub fn last_rows(
+        &self,
+        operation: Operation,
+        keys: &HashSet<String>,
+    ) -> HashMap<String, PackedRow> {
+        let mut found = Vec::new();
         let mut add = |entry: UndoEntry| {
             let position = EntryPosition::of(&entry);
             let is_own = LoggedTransaction::of(&entry.origin).as_ref() == Some(self.transaction);
-            if let (false, Operation::Insert, Some(new)) = (is_own, entry.operation, entry.new) {
-                let moment = entry.moment.unwrap_or(self.first);
-                let row = self.table.with_current_names(new, moment);
+            if !is_own
+                && entry.operation == operation
+                && let Some(row) = entry.new.or(entry.old)
+            {
+                let row = self
+                    .table
+                    .with_current_names(row, entry.moment.unwrap_or(self.first));
                 let key = self.target.key_text(&row);
                 if keys.contains(&key) {
-                    inserts.push((position, key, row));
+                    found.push((position, key, row));
                 }
             }
         };
@@ -103,11 +83,8 @@ impl LaterEntries<'_> {
             entries::each_of_rows(self.layout, self.table, keys, Some(self.first), &mut add);
         }
 
-        inserts.sort();
-        inserts
-            .into_iter()
-            .map(|(_, key, row)| (key, row))
-            .collect()
+        found.sort();
+        found.into_iter().map(|(_, key, row)| (key, row)).collect()
     }
 
     /// Returns the row key and the column name of each value that other transactions have changed

@@ -38,8 +38,7 @@ impl ListedTable {
     pub fn added_columns(&self, target: &UndoTarget) -> Vec<String> {
         let mut names = target.audited();
         names.retain(|name| {
-            target.is_restored_exactly(name)
-                && !target.is_converted(name)
+            !target.is_converted(name)
                 && !self.timeline().columns.existed(name, target.first_change)
         });
         names

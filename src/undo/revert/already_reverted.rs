@@ -118,7 +118,7 @@ impl RevertedRows {
         });
 
         let keys = differing.iter().map(|(.., live)| target.key_text(live));
-        let inserted = later.inserted_rows(&keys.collect());
+        let inserted = later.last_rows(Operation::Insert, &keys.collect());
         let mut stamped = StampedColumns::default();
         for (index, original, live) in differing {
             let write = &writes[index];

@@ -6,17 +6,20 @@
 use super::missing_values::explaining_missing_values;
 use super::schedule::{self, Edge};
 use super::statements::{self, UndoCommand};
-use crate::engines::audit::Operation;
 use crate::engines::rollup::write::levels;
 use crate::pg::transaction::open_statements;
-use crate::pg::transaction::subtransaction::{attempt, attempt_or_discard, sql_error_code};
+use crate::pg::transaction::subtransaction::{
+    attempt, attempt_or_discard, rethrow_if_locked, sql_error_code,
+};
+use crate::undo::model::packed_row::PackedRow;
 use crate::undo::model::plan::UndoPlan;
 use crate::undo::model::rollup_limits::AffectedLimits;
 use crate::undo::model::stay::Stay;
-use crate::undo::model::target::UndoRowId;
+use crate::undo::model::target::{UndoRowId, UndoTarget};
 use crate::undo::model::write::{UndoWrite, by_table};
 use pgrx::PgSqlErrorCode::ERRCODE_CHECK_VIOLATION;
 use pgrx::pg_sys::Oid;
+use std::collections::BTreeMap;
 
 pub struct WriteResult {
     /// The indexes of the plan's writes, in the order in which they ran.
@@ -26,48 +29,46 @@ pub struct WriteResult {
     pub over_limit: Vec<(UndoRowId, Stay)>,
 }
 
-/// Works like [`write`], and then repeats the UPDATEs of the numbers that a trigger has changed again.
-/// If an undo resets `albums.photos` and then removes a photo, the trigger that counts the photos
-/// subtracts it a second time. The repetition is rolled back if a trigger overrides it too.
+/// Works like [`write`], and then writes the numbers again that a trigger has changed since. If an
+/// undo restores an album with `photos = 2` and then its photos, a trigger counts them once more.
+/// The correction is rolled back if it is rejected, or if a trigger overrides it too.
 pub fn write_and_correct_counts(plan: &mut UndoPlan) -> WriteResult {
     let result = write(plan);
-    for (table, own) in by_table(&plan.writes).filter(|_| result.over_limit.is_empty()) {
+    for (table, own) in by_table(&plan.writes) {
         let target = &plan.targets[table];
-        for name in target
-            .numbers
-            .iter()
-            .filter(|name| target.columns[*name].bookkeeping.is_none())
-        {
-            let is_set = |write: &&UndoWrite| {
-                write.operation == Operation::Update && write.columns.contains(name)
-            };
-            let rows: Vec<_> = own
-                .iter()
-                .filter(is_set)
-                .map(|write| &write.wanted)
-                .collect();
-            let differing = || {
-                let mut found = Vec::new();
-                target.each_image(&rows, std::slice::from_ref(name), "", &mut |index, live| {
-                    if live.get(name) != rows[index].get(name) {
-                        found.push(rows[index]);
-                    }
-                });
-                found
-            };
-            let wrong = differing();
-            let correct = || {
-                statements::run(&[UndoCommand::update(target, vec![name.clone()], &wrong)]);
-                differing().is_empty().then_some(())
-            };
-            if !wrong.is_empty()
-                && let Err(failure) = attempt_or_discard(correct)
-            {
-                failure.rethrow();
+        let wrong = changed_numbers(target, own);
+        let correct = || {
+            for (name, rows) in &wrong {
+                statements::run(&[UndoCommand::update(target, vec![(*name).clone()], rows)]);
             }
+            changed_numbers(target, own).is_empty().then_some(())
+        };
+        if result.over_limit.is_empty() && !wrong.is_empty() {
+            let _ = attempt_or_discard(correct).map_err(rethrow_if_locked);
         }
     }
     result
+}
+
+/// Returns by column the planned rows whose number differs from the one that was written.
+fn changed_numbers<'a>(
+    target: &'a UndoTarget,
+    writes: &'a [UndoWrite],
+) -> BTreeMap<&'a String, Vec<&'a PackedRow>> {
+    let mut rows: Vec<_> = writes.iter().map(|write| &write.wanted).collect();
+    rows.retain(|row| !target.key.is_empty() && target.numbers.iter().any(|name| row.has(name)));
+    let mut found = BTreeMap::<_, Vec<_>>::new();
+    target.each_image(&rows, &target.numbers, "", &mut |index, live| {
+        for name in &target.numbers {
+            let differs = rows[index]
+                .get(name)
+                .is_some_and(|value| live.get(name) != Some(value));
+            if differs && target.columns[name].bookkeeping.is_none() {
+                found.entry(name).or_default().push(rows[index]);
+            }
+        }
+    });
+    found
 }
 
 pub fn write(plan: &mut UndoPlan) -> WriteResult {

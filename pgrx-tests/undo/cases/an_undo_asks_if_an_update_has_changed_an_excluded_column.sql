@@ -1,5 +1,5 @@
 -- modules: none
--- The log has no trace of a changed secret, but another column of the UPDATE can reveal it.
+-- The log has no value of an excluded column, but an UPDATE's entry lists the ones that it changed.
 \ir ../reverting.sql
 CREATE TABLE users (id int PRIMARY KEY, user_name text, user_password text, twofactor_enabled boolean, twofactor_secret text);
 CREATE TABLE links (id int PRIMARY KEY, title text, access text, is_protected boolean, password text);
@@ -9,6 +9,13 @@ SELECT audit_tables();
 
 CALL mistake('0', $$UPDATE users SET user_name = 'eve'; UPDATE links SET title = 'Test'$$);
 SELECT test.equal(lines(undo()), 'links 1 {title} reverted; users 1 {user_name} reverted');
+
+-- The names of the other columns do not matter. Neither does it that they have their former values again.
+CALL mistake('0', 'UPDATE links SET is_protected = false');
+SELECT test.equal(lines(undo()), 'links 1 {is_protected} reverted');
+CALL mistake('0', $$UPDATE users SET user_name = 'eve', user_password = 'taken'; UPDATE users SET user_name = 'ada'$$);
+ALTER TABLE users RENAME user_password TO password;
+SELECT test.equal(offer, '{inexact public.users}') FROM refusal(undo());
 
 CALL mistake('0', 'UPDATE users SET twofactor_enabled = false, twofactor_secret = NULL');
 SELECT test.holds(detail ~ '^inexact public.users: column "twofactor_secret"[^\n]*$', detail) FROM refusal(undo());
