@@ -2,8 +2,7 @@
 //! UPDATE or DELETE statements that revert one row each.
 //!
 //! A trigger that sets `bills.paid_at` whenever `status` becomes `paid` also fires when an undo
-//! restores that status. A trigger that counts `photos` adds them to the restored count of their
-//! album. The table's owner can avoid both by disabling the trigger for the call.
+//! restores that status. The table's owner can avoid that by disabling the trigger for the call.
 
 use crate::attachment::feature::DerivedData;
 use crate::engines::audit::{Operation, table_name};
@@ -53,6 +52,11 @@ impl FiredTriggers {
             fired.extend(triggers::fired_by(&plan.targets[table].relatives, events));
         }
         let mut fired = FiredTriggers(fired);
+        let filled: Vec<_> = plan.derived_tables().map(|(table, _)| table).collect();
+        fired.add(FiredTriggers(triggers::fired_by(
+            &filled,
+            pg_sys::TRIGGER_TYPE_INSERT,
+        )));
         let cascading = plan.keys.iter().filter(|key| plan.cascades(key));
         let mut updated = rollup_parents(plan);
         updated.extend(cascading.map(|key| key.constraint.table));

@@ -3,6 +3,7 @@
 use super::{attempt, explained, lines, selection, unconfirmed};
 use crate::engines::audit::table_name;
 use crate::error::{self, undo as errors};
+use crate::undo::model::confirmation::Confirmation;
 use crate::undo::model::outcome::UndoneRow;
 use crate::undo::model::request::{UndoRequest, UndoSelection};
 use crate::undo::model::stay::{Stay, StayReason};
@@ -30,7 +31,11 @@ pub fn undo(target: Oid, entry: &str) -> Vec<UndoneRow> {
     if !result.confirmations.is_empty() || result.rows.iter().any(UndoneRow::keeps_something) {
         let lines = lines::of(&result);
         let call = request.as_arguments();
-        let ask = |items: &str| errors::unconfirmed_undo(items, &call);
+        let reason = match result.confirmations.last() {
+            Some(Confirmation::Inexact(one)) => one.report.message(),
+            _ => "it would restore a consent or break a tree",
+        };
+        let ask = |items: &str| errors::unconfirmed_undo(items, reason, &call);
         let report = conflict(&result.rows, &call)
             .unwrap_or_else(|| unconfirmed(&request, &result, &lines, ask));
         error::raise(explained(report, &result, &lines));
