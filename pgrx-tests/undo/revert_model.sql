@@ -56,6 +56,8 @@ DECLARE
     cell text;
     row_id text;
     is_listed boolean;
+    -- These items only ask, so the cells must be right with them too.
+    items text[] := '{partial, inexact public.boards, inexact public.topics}';
 BEGIN
     BEGIN
         EXECUTE format(call, revert(target, dry_run => true)) INTO preview;
@@ -65,13 +67,14 @@ BEGIN
     END;
     PERFORM test.equal((TABLE cells), live, 'a preview changes nothing');
     INSERT INTO outcomes SELECT jsonb_array_elements(preview) ->> 'outcome';
-    IF preview @> '[{"confirm_with": "partial"}]' THEN
+    IF preview @? '$[*] ? (@.confirm_with != null)' THEN
+        PERFORM test.holds(live <> after, format('only a later change causes a question: %s', preview));
         PERFORM test.fails(revert(target), '55000');
     END IF;
     IF preview @> '[{"confirm_with": "partial"}]' AND NOT preview @? '$[*] ? (@.outcome == "reverted" || @.outcome == "partly reverted")' THEN
-        PERFORM test.fails(revert(target, '{partial}'), '55000', 'none of');
+        PERFORM test.fails(revert(target, items), '55000', 'none of');
     ELSE
-        EXECUTE format(call, revert(target, '{partial}')) INTO result;
+        EXECUTE format(call, revert(target, items)) INTO result;
         PERFORM test.equal(result, preview, 'the result equals the preview');
     END IF;
     COMMIT;
@@ -99,7 +102,7 @@ BEGIN
         PERFORM test.equal(reverted, before, 'without later changes, everything is reverted');
     END IF;
 
-    PERFORM refusal(revert(target, '{partial}'));
+    PERFORM refusal(revert(target, items));
     PERFORM test.equal((TABLE cells), reverted, format('a second call changes nothing: %s', preview));
 END $$;
 

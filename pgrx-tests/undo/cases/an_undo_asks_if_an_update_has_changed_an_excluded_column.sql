@@ -29,3 +29,9 @@ SELECT format('SELECT restore_row(%L, %L, %L, %%L, true)', 'links', '1', entry) 
 SELECT test.fails(format(:'restore', '{}'), '55000', 'column "password" should have');
 SELECT format(:'restore', '{"password": "new"}') \gexec
 SELECT test.equal(access || ' ' || password, 'password new') FROM links;
+
+-- A trigger clears the password whenever a link gets its former title.
+CREATE FUNCTION open() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.password := NULL; RETURN NEW; END $$;
+CALL mistake('0', $$UPDATE links SET title = 'Test'$$);
+CREATE TRIGGER open BEFORE UPDATE ON links FOR EACH ROW EXECUTE FUNCTION open();
+SELECT test.holds(detail ~ '^inexact public.links: column "password".*a trigger sets it', detail) FROM refusal(undo());

@@ -111,6 +111,11 @@ fn compare_table(
     }
     let mut tallies = Tallies::new(&target.key, target.has_deferrable_key());
     for entry in entries {
+        let unlogged = entry.new.iter().flat_map(PackedRow::unlogged_changes);
+        for name in unlogged.filter(|name| target.misses_value_of(name)) {
+            let inexact = findings.set_by_trigger(target, &name);
+            inexact.add_keys([entry.row_key(&target.key)]);
+        }
         let [old, new] = images(target, entry);
         let is_rollup_write = is_rollup_write(target, old.as_ref(), new.as_ref());
         tallies.add(old, new, is_rollup_write);
@@ -144,11 +149,8 @@ fn compare_table(
         }
         let mut names = compared.clone();
         names.retain(|name| update.is_none_or(|write| !write.wanted.has(name)));
-        values.add(
-            target,
-            &before.with(&target.key_of(after)),
-            &after.project(&names),
-        );
+        let intended = before.with(&target.key_of(after));
+        values.add(target, &intended, &after.project(&names));
 
         for name in unplanned_columns(target, &compared, names, [before, after]) {
             if update.is_none() {

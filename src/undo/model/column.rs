@@ -46,6 +46,24 @@ pub enum Bookkeeping {
 
 pub const INTEGERS: [Oid; 3] = [pg_sys::INT2OID, pg_sys::INT4OID, pg_sys::INT8OID];
 
+/// The words that may surround `updated` or `modified`, as in `date_last_modified`.
+const TIME_WORDS: [&str; 5] = ["at", "on", "date", "time", "last"];
+const SAVE_TIME_STEMS: [&str; 11] = [
+    "chang",
+    "edit",
+    "modif",
+    "mtime",
+    "revis",
+    "save",
+    "stamp",
+    "timestamp",
+    "touch",
+    "updat",
+    "writ",
+];
+/// The words of a key that says who saved a row, such as `updated_by_id`.
+pub const EDITOR_WORDS: [&str; 4] = ["by", "editor", "modifier", "updater"];
+
 impl Bookkeeping {
     /// Classifies a column by its name and type. Not for primary key columns, which are never
     /// bookkeeping.
@@ -53,7 +71,7 @@ impl Bookkeeping {
         let is_timestamp = [pg_sys::TIMESTAMPTZOID, pg_sys::TIMESTAMPOID].contains(&base_type);
         let mut words = words(name);
         if is_timestamp || base_type == pg_sys::DATEOID {
-            words.retain(|word| !["at", "on", "date", "time", "last"].contains(&word.as_str()));
+            words.retain(|word| !TIME_WORDS.contains(&word.as_str()));
             return if words == ["updated"] || words == ["modified"] {
                 Some(Bookkeeping::SaveTime)
             } else {
@@ -69,20 +87,7 @@ impl Bookkeeping {
 
 /// Checks for a name such as `changed_at` or `last_edit_time`, as opposed to `paid_at`.
 pub fn is_named_like_save_time(name: &str) -> bool {
-    let stems = [
-        "chang",
-        "edit",
-        "modif",
-        "mtime",
-        "revis",
-        "save",
-        "stamp",
-        "timestamp",
-        "touch",
-        "updat",
-        "writ",
-    ];
-    let has_stem = |word: &String| stems.iter().any(|stem| word.starts_with(stem));
+    let has_stem = |word: &String| SAVE_TIME_STEMS.iter().any(|stem| word.starts_with(stem));
     words(name).iter().any(has_stem)
 }
 

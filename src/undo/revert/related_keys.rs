@@ -7,6 +7,7 @@
 use super::later_values::LaterValues;
 use crate::engines::audit::Operation;
 use crate::text::secret::words;
+use crate::undo::model::column::EDITOR_WORDS;
 use crate::undo::model::foreign_key::{TargetForeignKey, parent_of};
 use crate::undo::model::plan::UndoPlan;
 use crate::undo::model::stay::Stay;
@@ -50,7 +51,7 @@ pub fn keep_together(plan: &mut UndoPlan, later_values: &mut LaterValues) -> boo
 /// Checks for a key such as `updated_by_id`, which says who saved the row, and not where it belongs.
 fn names_editor(key: &TargetForeignKey) -> bool {
     let mut all = key.child_columns.iter().flat_map(|name| words(name));
-    all.any(|word| ["by", "editor", "modifier", "updater"].contains(&word.as_str()))
+    all.any(|word| EDITOR_WORDS.contains(&word.as_str()))
 }
 
 /// Returns the index of each UPDATE that keeps one of the two keys and would write the other, with a
