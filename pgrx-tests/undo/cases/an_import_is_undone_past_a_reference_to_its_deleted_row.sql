@@ -17,7 +17,7 @@ DO $$
 BEGIN
     FOR deleted IN 1 .. 7 LOOP
         DELETE FROM posts WHERE id BETWEEN 1 AND 3 AND deleted >> (id - 1) & 1 = 1;
-        PERFORM revert_changes('posts', context => 'import');
+        PERFORM revert_changes('posts', context => 'import', confirm => '{inexact public.posts}');
         PERFORM test.equal(ARRAY(SELECT id FROM posts), '{0}');
         PERFORM test.equal(ARRAY(SELECT last_post_id FROM forums ORDER BY id), '{0,NULL}');
         ROLLBACK;

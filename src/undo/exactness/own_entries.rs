@@ -118,7 +118,14 @@ fn compare_table(
         }
         let [old, new] = images(target, entry);
         let is_rollup_write = is_rollup_write(target, old.as_ref(), new.as_ref());
-        tallies.add(old, new, is_rollup_write);
+        // If a cascade fires a rollup, its entry precedes that of the changed key, and the values of
+        // `updated_at` would seem to contradict each other.
+        let exact = |row: PackedRow| {
+            row.filter(|name, _| {
+                target.is_restored_exactly(name) || target.key.iter().any(|key| key == name)
+            })
+        };
+        tallies.add(old.map(exact), new.map(exact), is_rollup_write);
     }
 
     // Two writes have one key if an UPDATE gives a row the key of a removed one.
@@ -128,9 +135,9 @@ fn compare_table(
     };
     let planned: HashMap<_, _> = writes.iter().map(|one| (by_key(one), one)).collect();
     for change in tallies.finish() {
-        let (before, after) = match change {
-            Ok(change) => (change.before, change.after),
-            Err(key) => (Some(key), None),
+        let (before, after, is_rollup_write) = match change {
+            Ok(change) => (change.before, change.after, change.is_rollup_write),
+            Err(key) => (Some(key), None, false),
         };
         let Some(row) = after.as_ref().or(before.as_ref()) else {
             continue;
@@ -152,7 +159,7 @@ fn compare_table(
         let intended = before.with(&target.key_of(after));
         values.add(target, &intended, &after.project(&names));
 
-        for name in unplanned_columns(target, &compared, names, [before, after]) {
+        for name in unplanned_columns(target, &compared, names, [before, after], is_rollup_write) {
             if update.is_none() {
                 report_row(target, Some(key.clone()), false, findings);
             } else if !target.columns[&name].may_count_saves() {
@@ -181,7 +188,15 @@ fn compare_keyless(
                 true
             }
             [Some(old), Some(new)] => {
-                unplanned_columns(target, compared, compared.to_vec(), [&old, &new]).is_empty()
+                let is_rollup_write = is_rollup_write(target, Some(&old), Some(&new));
+                unplanned_columns(
+                    target,
+                    compared,
+                    compared.to_vec(),
+                    [&old, &new],
+                    is_rollup_write,
+                )
+                .is_empty()
             }
             [Some(_), None] => false,
         };
@@ -232,6 +247,7 @@ fn unplanned_columns(
     compared: &[String],
     mut names: Vec<String>,
     [before, after]: [&PackedRow; 2],
+    is_rollup_write: bool,
 ) -> Vec<String> {
     let is_changed = |name: &str| before.get(name) != after.get(name);
     let is_cascaded = |name: &str| {
@@ -239,8 +255,7 @@ fn unplanned_columns(
             && target.is_restored_exactly(name)
             && compared.iter().all(|one| one != name)
     };
-    let is_explained =
-        before.names().any(is_cascaded) || is_rollup_write(target, Some(before), Some(after));
+    let is_explained = before.names().any(is_cascaded) || is_rollup_write;
     names.retain(|name| match target.columns[name].bookkeeping {
         Some(Bookkeeping::TriggerTime) => is_changed(name) && !is_explained,
         Some(_) => false,

@@ -9,5 +9,5 @@ SELECT test.equal(count(*), 0, 'entries with a secret') FROM public_audit.audit_
 SELECT test.equal(audit_row_at('settings', 'language', now()) ->> 'content', 'en');
 SELECT test.equal(count(*), 0, 'differences from the log') FROM verify_recording('settings');
 
-SELECT revert_changes('settings', max(id)::text) FROM public_audit.audit_log;
+SELECT revert_changes('settings', max(id)::text, confirm => '{inexact public.settings}') FROM public_audit.audit_log;
 SELECT test.equal(ARRAY[content, remark], '{hush2,NULL}') FROM settings WHERE name = 'api_token';
