@@ -16,7 +16,7 @@ use std::ffi::{CStr, CString};
 
 static MODULES: GucSetting<Option<CString>> = GucSetting::<Option<CString>>::new(Some(c"all"));
 static CONSENT_GATES: GucSetting<Option<CString>> =
-    GucSetting::<Option<CString>>::new(Some(c"benchmarks,directory"));
+    GucSetting::<Option<CString>>::new(Some(c"benchmarks,directory,investor_intros"));
 /// The valid items of `community_core.consent_gates`. With `none`, no category needs a yes.
 const CATEGORIES: [&str; 6] = [
     "benchmarks",
@@ -262,7 +262,10 @@ fn consent_gated(category: Short) -> bool {
     {
         error::raise(error::unknown_consent_gate(unknown, &CATEGORIES.join(", ")));
     }
-    gates.iter().any(|gate| gate == category)
+
+    // An unknown category needs a yes, so that a caller's typo is not taken for consent.
+    let is_known = category != "none" && CATEGORIES.contains(&category);
+    !is_known || gates.iter().any(|gate| gate == category)
 }
 
 #[pg_extern(stable, parallel_safe, strict)]

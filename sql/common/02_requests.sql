@@ -1,13 +1,9 @@
 -- The caller of a request, and the network address of its client.
 
--- An application's auth.users may lack the column deleted_at. The unqualified name then refers to the
--- NULL of the subquery fallback, which is much cheaper than reading the row as JSON.
 CREATE OR REPLACE FUNCTION @private@.is_closed_account(person_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    PERFORM FROM (SELECT NULL::timestamptz AS deleted_at) AS fallback,
-        LATERAL (SELECT FROM auth.users u WHERE u.id = is_closed_account.person_id AND deleted_at IS NOT NULL) AS closed;
-    RETURN FOUND;
+    RETURN community_core.is_living_account(person_id) IS FALSE;
 END;
 $$;
 COMMENT ON FUNCTION @private@.is_closed_account(uuid) IS
@@ -15,21 +11,18 @@ COMMENT ON FUNCTION @private@.is_closed_account(uuid) IS
 
 -- Policies and SECURITY DEFINER functions call this instead of auth.uid(). Supabase gives an
 -- anonymous sign-in an id and the role authenticated, and a token stays valid after its account is
--- soft-deleted. A PL/pgSQL function that runs as the caller cannot name the private schema, so it
--- relies on the policies of the tables that it reads.
+-- deleted. A PL/pgSQL function that runs as the caller cannot name the private schema, so it relies
+-- on the policies of the tables that it reads.
 CREATE OR REPLACE FUNCTION @private@.caller_id() RETURNS uuid
 LANGUAGE plpgsql STABLE PARALLEL SAFE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     caller CONSTANT uuid := CASE WHEN NOT community_core.is_anonymous_guest() THEN auth.uid() END;
 BEGIN
-    -- This is is_closed_account written out, because nearly every request would pay for the call.
-    PERFORM FROM (SELECT NULL::timestamptz AS deleted_at) AS fallback,
-        LATERAL (SELECT FROM auth.users u WHERE u.id = caller AND deleted_at IS NOT NULL) AS closed;
-    RETURN CASE WHEN NOT FOUND THEN caller END;
+    RETURN CASE WHEN community_core.is_living_account(caller) THEN caller END;
 END;
 $$;
 COMMENT ON FUNCTION @private@.caller_id() IS
-    'Internal. Returns the id of the signed-in caller, or NULL for a guest. A soft-deleted account is a guest, and so is an anonymous sign-in unless community_core.allow_anonymous_sign_ins is on. Stable.';
+    'Internal. Returns the id of the signed-in caller, or NULL for a guest. A deleted or soft-deleted account is a guest, and so is an anonymous sign-in unless community_core.allow_anonymous_sign_ins is on. Stable.';
 GRANT EXECUTE ON FUNCTION @private@.caller_id() TO anon, authenticated, service_role;
 
 -- Each proxy appends the address that called it, so the client can invent all entries before those
@@ -43,8 +36,8 @@ DECLARE
 BEGIN
     hops := string_to_array(nullif(current_setting('request.headers', true), '')::jsonb ->> header, ',');
     RETURN CASE WHEN proxies > 0 THEN nullif(left(btrim(hops[GREATEST(1, cardinality(hops) - proxies + 1)]), 500), '') END;
-EXCEPTION WHEN OTHERS THEN
-    RETURN NULL;
+EXCEPTION WHEN out_of_memory THEN RAISE;
+          WHEN OTHERS THEN RETURN NULL;
 END;
 $$;
 COMMENT ON FUNCTION @private@.forwarded_address(text) IS

@@ -193,5 +193,8 @@ Example:
 SELECT * FROM community_core.erase_audit_record('customers', '43');
 $$;
 
+COMMENT ON FUNCTION audit_logs_of(regclass) IS
+'Internal. Returns the log of an audited table, and the logs in which its auditing was stopped. For the erasure of linkup.';
+
 COMMENT ON FUNCTION erase_audit_record_entries(regclass, text, regclass, text[]) IS
 'Internal. Works like erase_audit_record, but only on the listed entries. The hint for expired values calls it.';

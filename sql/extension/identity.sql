@@ -102,3 +102,6 @@ Example:
 SET request.jwt.claims = '{"sub": "11111111-1111-4111-8111-111111111111"}';
 SELECT community_core.request_user();
 $$;
+
+COMMENT ON FUNCTION is_living_account(uuid) IS
+'Internal. Returns true for an account in `auth.users`, false if it is soft-deleted, and NULL if there is none. The caller needs SELECT on that table. For the modules.';

@@ -17,6 +17,7 @@ DECLARE
     -- The rows that each policy has to treat. Only a call that fills a batch counts them, and only once.
     due     jsonb;
     label   text;
+    hint    text;
 BEGIN
     -- No operator of another role may run with the caller's rights. A COMMIT ends the setting.
     PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
@@ -35,6 +36,12 @@ BEGIN
                 SELECT b.* INTO treated, refused, last, failure
                 FROM community_core.apply_retention_batch(policy.target, policy.policy, batch, now, run, last) AS b;
             EXCEPTION WHEN OTHERS THEN
+                -- The transaction cannot safely continue after a failed allocation. A full lock table and our own
+                -- refusals have the same SQLSTATE, but they have a hint.
+                GET STACKED DIAGNOSTICS hint = PG_EXCEPTION_HINT;
+                IF SQLSTATE = '53200' AND hint = '' THEN
+                    RAISE;
+                END IF;
                 -- The table was dropped meanwhile, or its log cannot be written.
                 treated := 0;
                 refused := 0;
@@ -54,6 +61,10 @@ BEGIN
                     SELECT jsonb_object_agg(d.key, d.rows + CASE d.key WHEN label THEN total ELSE 0 END) INTO due
                     FROM (SELECT r.table_name || ' ' || r.policy AS key, r.rows FROM community_core.retention_due(now) r) AS d;
                 EXCEPTION WHEN OTHERS THEN
+                    GET STACKED DIAGNOSTICS hint = PG_EXCEPTION_HINT;
+                    IF SQLSTATE = '53200' AND hint = '' THEN
+                        RAISE;
+                    END IF;
                     -- The table of another policy is locked or broken. The work goes on without a total.
                     due := '{}';
                 END;

@@ -55,7 +55,7 @@ COMMENT ON FUNCTION consent_gated(text) IS
 $$Internal. Checks whether a consent category needs an explicit yes, by the setting `community_core.consent_gates`.
 
 Arguments:
-- category: The consent category. If NULL, the result is NULL.
+- category: The consent category. An unknown one needs a yes. If NULL, the result is NULL.
 
 Errors: None.
 

@@ -29,7 +29,7 @@ $$;
 COMMENT ON FUNCTION is_member() IS
 $$Checks whether the caller is signed in or is staff.
 
-Every other caller is a guest, and so are an anonymous sign-in and a soft-deleted account.
+Every other caller is a guest, and so are an anonymous sign-in and a deleted or soft-deleted account.
 Errors: None.
 Example:
 -- As Ada:

@@ -22,7 +22,7 @@ CREATE POLICY community_post_likes_select_member ON community_post_likes
     FOR SELECT TO authenticated
     USING (user_id = (SELECT @private@.caller_id())
            OR community_core.memoized('may_read_post(uuid)', post_id));
--- A soft-deleted account reads no post, so a like need not look the account up again with caller_id.
+-- A deleted account reads no post, so a like need not look the account up again with caller_id.
 CREATE POLICY community_post_likes_insert_own ON community_post_likes
     FOR INSERT TO authenticated
     WITH CHECK ((user_id = (SELECT auth.uid()) AND NOT (SELECT community_core.is_anonymous_guest())
@@ -78,7 +78,7 @@ CREATE POLICY community_post_replies_select_member ON community_post_replies
     USING (author_id = (SELECT @private@.caller_id())
            OR (deleted_at IS NULL AND community_core.memoized('may_read_post(uuid)', post_id))
            OR (SELECT is_staff()));
--- A soft-deleted account reads no post, so a reply need not look the account up again with caller_id.
+-- A deleted account reads no post, so a reply need not look the account up again with caller_id.
 CREATE POLICY community_post_replies_insert_own ON community_post_replies
     FOR INSERT TO authenticated
     WITH CHECK ((author_id = (SELECT auth.uid()) AND NOT (SELECT community_core.is_anonymous_guest())

@@ -65,8 +65,8 @@ CREATE OR REPLACE FUNCTION request_headers() RETURNS jsonb
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     RETURN coalesce(nullif(pg_catalog.current_setting('request.headers', true), '')::jsonb, '{}');
-EXCEPTION WHEN OTHERS THEN
-    RETURN '{}';
+EXCEPTION WHEN out_of_memory THEN RAISE;
+          WHEN OTHERS THEN RETURN '{}';
 END;
 $$;
 COMMENT ON FUNCTION request_headers() IS

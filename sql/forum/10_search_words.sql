@@ -17,6 +17,7 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     body        text;
     former_body text;
+    vector      tsvector;
 BEGIN
     IF TG_OP = 'TRUNCATE' THEN
         DELETE FROM @private@.search_words w WHERE w.kind = TG_ARGV[0];
@@ -35,9 +36,23 @@ BEGIN
     IF (OLD.id, OLD.title::text, former_body) IS NOT DISTINCT FROM (NEW.id, NEW.title::text, body) THEN
         RETURN NULL;
     END IF;
-    INSERT INTO @private@.search_words AS w (kind, id, words)
-    VALUES (TG_ARGV[0], NEW.id, community_core.search_vector('english', NEW.title, body))
-    ON CONFLICT (kind, id) DO UPDATE SET words = excluded.words WHERE w.words <> excluded.words;
+    vector := community_core.search_vector('english', NEW.title, body);
+    INSERT INTO @private@.search_words (kind, id, words) VALUES (TG_ARGV[0], NEW.id, vector) ON CONFLICT (kind, id) DO NOTHING;
+    IF FOUND THEN
+        RETURN NULL;
+    END IF;
+
+    -- An AFTER trigger of the application may have updated the text again. Its words are then stored already.
+    IF TG_ARGV[0] = 'post' THEN
+        PERFORM FROM @schema@.community_posts p
+        WHERE p.id = NEW.id AND (p.title::text, p.content::text) IS NOT DISTINCT FROM (NEW.title::text, body);
+    ELSE
+        PERFORM FROM @schema@.community_resources r
+        WHERE r.id = NEW.id AND (r.title::text, r.description::text) IS NOT DISTINCT FROM (NEW.title::text, body);
+    END IF;
+    IF FOUND THEN
+        UPDATE @private@.search_words w SET words = vector WHERE w.kind = TG_ARGV[0] AND w.id = NEW.id AND w.words <> vector;
+    END IF;
     RETURN NULL;
 END;
 $$;

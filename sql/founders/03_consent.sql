@@ -85,12 +85,12 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     IF TG_OP = 'TRUNCATE' THEN
         INSERT INTO @private@.deleted_consents (user_id, category)
-        SELECT u.id, c.category FROM @schema@.consent_preferences c JOIN auth.users u ON u.id = c.user_id
+        SELECT c.user_id, c.category FROM @schema@.consent_preferences c WHERE community_core.is_living_account(c.user_id) IS NOT NULL
         ON CONFLICT DO NOTHING;
     ELSIF (OLD.user_id, OLD.category) IS DISTINCT FROM (NEW.user_id, NEW.category) THEN
         -- If the consent is being deleted with its account, auth.users no longer has the row.
         INSERT INTO @private@.deleted_consents (user_id, category)
-        SELECT u.id, OLD.category FROM auth.users u WHERE u.id = OLD.user_id ON CONFLICT DO NOTHING;
+        SELECT OLD.user_id, OLD.category WHERE community_core.is_living_account(OLD.user_id) IS NOT NULL ON CONFLICT DO NOTHING;
     END IF;
     RETURN NULL;
 END;
@@ -113,11 +113,12 @@ BEGIN
         (SELECT c.enabled IS TRUE FROM @schema@.consent_preferences c
          WHERE c.user_id = member_id AND c.category = consents.category),
         (SELECT false FROM @private@.deleted_consents d WHERE d.user_id = member_id AND d.category = consents.category),
-        consents.category <> 'benchmarks' AND NOT community_core.consent_gated(consents.category));
+        consents.category <> 'benchmarks' AND NOT community_core.consent_gated(consents.category), false)
+       AND community_core.is_living_account(member_id) IS TRUE;
 END;
 $$;
 COMMENT ON FUNCTION @private@.consents(uuid, text) IS
-    'Internal. Returns the member''s answer for a category. Without an answer, the setting community_core.consent_gates decides, but a benchmark always needs a yes. Stable.';
+    'Internal. Returns the member''s answer for a category. Without an answer, the setting community_core.consent_gates decides, but a benchmark always needs a yes. A closed account consents to nothing. Stable.';
 GRANT EXECUTE ON FUNCTION @private@.consents(uuid, text) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION has_consent(member_id uuid, category text) RETURNS boolean
@@ -130,7 +131,7 @@ COMMENT ON FUNCTION has_consent(uuid, text) IS
 $$Checks whether a member consents to a category.
 
 A consent that is disabled or was deleted is a no. For a member who has never answered, the result is true unless the category is
-`benchmarks` or is listed in the setting `consent_gates`.
+`benchmarks`, is listed in the setting `consent_gates`, or is unknown. A deleted or soft-deleted account consents to nothing.
 Arguments:
 - member_id: The member, by the id of the account.
 - category: The category of consent, such as `messaging`.
@@ -141,14 +142,13 @@ SELECT has_consent(:'ada', 'directory') AS ada, has_consent(:'ben', 'directory')
 GRANT EXECUTE ON FUNCTION has_consent(uuid, text) TO service_role;
 
 CREATE OR REPLACE FUNCTION may_act_as(person uuid DEFAULT auth.uid()) RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN coalesce(may_act_as.person = auth.uid() AND NOT community_core.is_anonymous_guest(), false)
-        OR community_core.is_service();
+    RETURN coalesce(may_act_as.person = @private@.caller_id(), false) OR community_core.is_service();
 END;
 $$;
 COMMENT ON FUNCTION may_act_as(uuid) IS
-    'Returns true if the caller is this person, the service or the owner. person: without it, any signed-in person. Stable. For functions and views with the owner''s rights, which must reveal nothing to others. Example: SELECT may_act_as()';
+    'Returns true if the caller is this person, the service or the owner. A deleted or soft-deleted account is nobody. person: without it, any signed-in person. Stable. For functions and views with the owner''s rights, which must reveal nothing to others. Example: SELECT may_act_as()';
 
 -- PostgREST passes the request's headers as JSON in a setting, which any client of SQL can set to
 -- anything. A log entry must not fail for that, hence OTHERS.
@@ -161,8 +161,8 @@ BEGIN
     RETURN (SELECT nullif(pg_catalog.left(headers ->> name, 500), '')
             FROM pg_catalog.unnest(names) WITH ORDINALITY AS n (name, place)
             WHERE headers ->> name <> '' ORDER BY place LIMIT 1);
-EXCEPTION WHEN OTHERS THEN
-    RETURN NULL;
+EXCEPTION WHEN out_of_memory THEN RAISE;
+          WHEN OTHERS THEN RETURN NULL;
 END;
 $$;
 COMMENT ON FUNCTION request_header(text[]) IS
@@ -179,7 +179,7 @@ BEGIN
     -- A row that is deleted with its user needs no entry, because the person is being erased from the log. Any other
     -- deletion is a withdrawal of consent.
     IF (TG_OP = 'DELETE' OR moved) AND OLD.enabled
-       AND EXISTS (SELECT FROM auth.users u WHERE u.id = OLD.user_id) THEN
+       AND community_core.is_living_account(OLD.user_id) IS NOT NULL THEN
         INSERT INTO @schema@.consent_audit_log
             (user_id, category, previous_value, new_value, ip_address, user_agent, text_version)
         VALUES (OLD.user_id, OLD.category, true, false, ip, agent, OLD.text_version);

@@ -122,8 +122,8 @@ DECLARE
     allowed boolean;
 BEGIN
     IF TG_OP = 'INSERT' AND NOT @schema@.may_act_as(NEW.requester_id) THEN
-        -- A policy of the application may admit an anonymous sign-in, which would skip the checks below.
-        IF community_core.is_anonymous_guest() THEN
+        -- A policy of the application may admit an anonymous sign-in or a closed account, which would skip the checks below.
+        IF community_core.is_anonymous_guest() OR auth.uid() IS DISTINCT FROM @private@.caller_id() THEN
             RAISE EXCEPTION 'nobody is signed in' USING ERRCODE = 'insufficient_privilege', HINT = 'Sign in first.';
         END IF;
         RETURN NEW;  -- Row security refuses it.

@@ -1,11 +1,11 @@
 -- A soft-deleted account consents to nothing. So it leaves the benchmarks, the directory and the
--- leaderboard at once. Accounts are read as documents, because not every auth.users has the column
--- deleted_at.
+-- leaderboard at once.
 
+-- A step of catch_up() that an earlier upgrade has stored can still call this by its name.
 CREATE OR REPLACE FUNCTION @private@.is_closed(account_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN EXISTS (SELECT FROM auth.users u WHERE u.id = account_id AND to_jsonb(u.*) ->> 'deleted_at' IS NOT NULL);
+    RETURN community_core.is_living_account(account_id) IS FALSE;
 END;
 $$;
 COMMENT ON FUNCTION @private@.is_closed(uuid) IS
@@ -32,6 +32,7 @@ END;
 $$;
 COMMENT ON FUNCTION withdraw_consents() IS
     'Trigger on auth.users: withdraws the consents of a soft-deleted account.';
+-- The account is read as a document, because not every auth.users has the column deleted_at.
 CREATE OR REPLACE TRIGGER "@schema:raw@_withdraw_consents" AFTER UPDATE ON auth.users
     FOR EACH ROW WHEN (to_jsonb(NEW) ->> 'deleted_at' IS NOT NULL)
     EXECUTE FUNCTION withdraw_consents();

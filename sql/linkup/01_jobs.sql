@@ -12,12 +12,16 @@ COMMENT ON TABLE @private@.skipped_rows IS
 
 -- The first attempt covers all rows, because a subtransaction for each row would slow down other
 -- sessions. Lock timeouts and serialization failures are no fault of a row, and end the job.
+--
+-- So does a failed allocation, after which the transaction cannot safely continue. A full lock table
+-- has the same SQLSTATE, but is harmless. Unlike an error of the allocator, it has a hint.
 CREATE OR REPLACE FUNCTION @private@.run_step(step text, statements text, ids uuid[], at timestamptz)
 RETURNS bigint
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     row_id    uuid;
     processed bigint := 0;
+    hint      text;
 BEGIN
     DELETE FROM @private@.skipped_rows s WHERE s.step = run_step.step;
     IF ids = '{}' THEN
@@ -27,7 +31,11 @@ BEGIN
         EXECUTE statements USING ids, at;
         RETURN cardinality(ids);
     EXCEPTION WHEN transaction_rollback OR lock_not_available THEN RAISE;
-              WHEN OTHERS THEN NULL;
+              WHEN OTHERS THEN
+                  GET STACKED DIAGNOSTICS hint = PG_EXCEPTION_HINT;
+                  IF SQLSTATE = '53200' AND hint = '' THEN
+                      RAISE;
+                  END IF;
     END;
 
     FOREACH row_id IN ARRAY ids LOOP
@@ -36,6 +44,10 @@ BEGIN
             processed := processed + 1;
         EXCEPTION WHEN transaction_rollback OR lock_not_available THEN RAISE;
                   WHEN OTHERS THEN
+                      GET STACKED DIAGNOSTICS hint = PG_EXCEPTION_HINT;
+                      IF SQLSTATE = '53200' AND hint = '' THEN
+                          RAISE;
+                      END IF;
                       INSERT INTO @private@.skipped_rows VALUES (step, row_id, SQLERRM) ON CONFLICT DO NOTHING;
         END;
     END LOOP;

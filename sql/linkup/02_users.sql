@@ -7,7 +7,7 @@ CREATE TABLE users (
     first_name      text        NOT NULL,
     last_name       text        NOT NULL,
     birthday        date        NOT NULL,
-    email           @type_of:users.email:text@,
+    email           @type_of:users.email:citext@,
     state           user_state  NOT NULL DEFAULT 'unverified',
     sms_consent     boolean     NOT NULL,
     age_consent     boolean     NOT NULL,
@@ -39,7 +39,8 @@ COMMENT ON COLUMN users.phone_hash IS
     'The result of phone_hash(e164, pepper), which identifies the number in logs and safety records. The pepper is the application''s secret, and is not stored in the database.';
 COMMENT ON COLUMN users.deleted_at IS
     'The time of a soft deletion. Setting it removes the user from upcoming LinkUps. While it is set, the user reads nothing and gets no invites or messages. To erase the user''s data, call delete_user.';
-COMMENT ON COLUMN users.email IS 'Stored in lower case.';
+COMMENT ON COLUMN users.email IS
+    'Stored in lower case. The type is citext if the database had that extension at the installation, and otherwise text.';
 SELECT community_core.create_value_rules('users',
     '{"phone_e164": "phone", "first_name": "name", "last_name": "name", "email": "email", "birthday": "finite"}',
     checks => '{"users_phone_e164_check": "phone_e164 must be a phone number with its country, such as +14155550100",
@@ -168,13 +169,13 @@ CREATE OR REPLACE FUNCTION current_user_id() RETURNS uuid
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     RETURN (SELECT m.user_id FROM @schema@.auth_user_map m JOIN @schema@.users u ON u.id = m.user_id
-            WHERE m.auth_user_id = auth.uid() AND u.deleted_at IS NULL);
+            WHERE m.auth_user_id = auth.uid() AND u.deleted_at IS NULL AND community_core.is_living_account(m.auth_user_id));
 END;
 $$;
 COMMENT ON FUNCTION current_user_id() IS
 $$Returns the id of the user that `auth_user_map` assigns to the caller's account.
 
-The result is NULL if there is no such user, or the user is deleted.
+The result is NULL if there is no such user, or the user or the account is deleted.
 Errors: None.
 Example:
 -- As Ada:

@@ -16,12 +16,26 @@ CREATE TABLE otp_sessions (
     CONSTRAINT otp_sessions_attempts_check CHECK (attempts >= 0)
 );
 COMMENT ON TABLE otp_sessions IS
-    'One-time codes sent by SMS. Only a hash of each code is stored, and a value under 20 characters is rejected as unhashed. A user has at most one open code.';
+    'One-time codes sent by SMS. Only a hash of each code is stored, and a value under 20 characters is rejected as unhashed. A user has at most one open code. A new code replaces one that has expired.';
 -- An adopted table's constraint of this name allows several open codes.
 ALTER TABLE otp_sessions DROP CONSTRAINT IF EXISTS otp_one_active_per_user;
 CREATE UNIQUE INDEX otp_one_active_per_user ON otp_sessions (user_id) WHERE verified_at IS NULL;
 CREATE INDEX otp_sessions_user_idx ON otp_sessions (user_id);
 CREATE INDEX otp_sessions_expires_idx ON otp_sessions (expires_at);
+
+CREATE OR REPLACE FUNCTION @private@.replace_expired_code() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    -- An upsert by id must still find its row.
+    DELETE FROM @schema@.otp_sessions o
+    WHERE o.user_id = NEW.user_id AND o.verified_at IS NULL AND o.expires_at <= clock_timestamp() AND o.id <> NEW.id;
+    RETURN NEW;
+END;
+$$;
+COMMENT ON FUNCTION @private@.replace_expired_code() IS
+    'Internal. Trigger: deletes a user''s expired code, which would conflict with the new one in otp_one_active_per_user.';
+CREATE OR REPLACE TRIGGER otp_sessions_replace_expired BEFORE INSERT ON otp_sessions
+    FOR EACH ROW WHEN (NEW.verified_at IS NULL) EXECUTE FUNCTION @private@.replace_expired_code();
 
 CREATE OR REPLACE FUNCTION start_otp(user_id uuid, otp_hash text, expires_at timestamptz)
 RETURNS uuid

@@ -49,7 +49,7 @@ CREATE TABLE entitlements (
 COMMENT ON TABLE entitlements IS
     'Rights of users to take part in LinkUps and to initiate them, with their end.';
 COMMENT ON COLUMN entitlements.source IS
-    'If the value is stripe, the entitlement is updated with the subscription. An entitlement with another value, such as gift, is replaced by a paid subscription only after it has expired.';
+    'If the value is stripe, the entitlement is updated with the subscription. An entitlement with another value, such as gift, is replaced by a paid subscription once it has expired, has both flags off, or is deleted.';
 CREATE INDEX entitlements_participate_idx ON entitlements (eligible_to_participate);
 CREATE POLICY entitlements_select_own ON entitlements
     FOR SELECT TO authenticated USING (user_id = (SELECT @schema@.current_user_id()));
@@ -85,11 +85,13 @@ BEGIN
         source = excluded.source, expires_at = excluded.expires_at,
         effective_at = CASE WHEN e.source = 'stripe' AND e.eligible_to_participate = excluded.eligible_to_participate
                             THEN e.effective_at ELSE now() END
-    WHERE e.source = 'stripe' OR (e.expires_at <= now() AND ends_at > now() AND subscriber.deleted_at IS NULL);
+    WHERE e.source = 'stripe'
+       OR (e.expires_at <= now() OR NOT (e.eligible_to_participate OR e.eligible_to_initiate))
+          AND ends_at > now() AND subscriber.deleted_at IS NULL;
 END;
 $$;
 COMMENT ON FUNCTION @private@.entitle(subscriptions) IS
-    'Internal. Derives a user''s entitlement from the subscription. One of another source is replaced only after it has expired. Volatile.';
+    'Internal. Derives a user''s entitlement from the subscription. One of another source is replaced only if it has expired or has both flags off. Volatile.';
 
 CREATE OR REPLACE FUNCTION follow_subscription() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -167,11 +169,13 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     event   @schema@.stripe_events;
     failure text;
+    is_new  boolean;
 BEGIN
     INSERT INTO @schema@.stripe_events AS e (stripe_event_id, event_type, payload, received_at)
     VALUES (ingest_stripe_event.event_id, ingest_stripe_event.event_type, ingest_stripe_event.payload,
             pg_catalog.clock_timestamp())
     ON CONFLICT (stripe_event_id) DO NOTHING;
+    is_new := FOUND;
     -- Held until the end, so that a second delivery waits, and then finds it done.
     SELECT e.* INTO event FROM @schema@.stripe_events e
     WHERE e.stripe_event_id = ingest_stripe_event.event_id FOR NO KEY UPDATE;
@@ -179,7 +183,8 @@ BEGIN
         RAISE EXCEPTION 'event % exists already with type %', event_id, event.event_type
             USING ERRCODE = 'unique_violation', HINT = 'An event of Stripe keeps its type. Check the program that sends it.';
     END IF;
-    IF event.processed_at IS NULL THEN
+    -- The result of a stored event of another type is the application's.
+    IF event.processed_at IS NULL AND (is_new OR EXISTS (SELECT FROM @schema@.waiting_stripe_events w WHERE w.id = event.id)) THEN
         failure := @schema@.apply_stripe_event(event);
         UPDATE @schema@.stripe_events e
         SET processed_at = CASE WHEN failure IS NULL THEN now() END, processing_error = failure
@@ -192,13 +197,17 @@ COMMENT ON FUNCTION ingest_stripe_event(text, text, jsonb) IS
 $$Stores a Stripe event once, updates the subscription and the entitlements, and returns the event's row.
 
 Events may arrive twice and in any order. An event that cannot be processed is kept with its `processing_error`. Its next delivery or
-`retry_stripe_events()` processes it again. An event that names no customer, or the customer of an erased user, keeps only ids, amounts,
-status and times.
+`retry_stripe_events()` processes it again. The module handles only `customer.subscription.*`. An event of another type is stored as
+processed, and a further delivery leaves its row as it is.
+
+An event keeps only ids, amounts, status and times if its user is erased. The same applies if it has no customer, and neither
+`client_reference_id` nor `metadata` has the id of a user or of a user's account.
 Arguments:
 - event_id: Stripe's id of the event.
 - event_type: The type, such as `customer.subscription.created`.
 - payload: The whole event, as the webhook delivered it.
 Errors:
+- 22023: The payload lacks `data.object`, so nothing of it would be kept.
 - 23505: The id is stored with another type.
 Example:
 -- As the service:
@@ -209,8 +218,9 @@ GRANT EXECUTE ON FUNCTION ingest_stripe_event(text, text, jsonb) TO service_role
 
 CREATE OR REPLACE VIEW waiting_stripe_events WITH (security_invoker) AS
     SELECT e.id, e.stripe_event_id, e.event_type, e.payload, e.received_at AS due_at
-    FROM stripe_events e WHERE e.processed_at IS NULL;
-COMMENT ON VIEW waiting_stripe_events IS 'Events of Stripe that are not applied yet.';
+    FROM stripe_events e
+    WHERE e.processed_at IS NULL AND e.event_type ~ '^(v[0-9]+[.])?customer[.]subscription[.]';
+COMMENT ON VIEW waiting_stripe_events IS 'Events of Stripe about subscriptions that are not applied yet.';
 
 CREATE OR REPLACE FUNCTION retry_stripe_events() RETURNS bigint
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -225,7 +235,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION retry_stripe_events() IS
-$$Retries the Stripe events that could not be processed, and returns the number that succeeded.
+$$Retries the subscription events that could not be processed, and returns the number that succeeded.
 
 Such an event may have named a customer that was not yet known. `maintain()` calls it.
 Errors:
@@ -234,16 +244,3 @@ Example:
 -- As the service:
 SELECT retry_stripe_events();$$;
 GRANT EXECUTE ON FUNCTION retry_stripe_events() TO service_role;
-
-CREATE INDEX entitlements_gift_expires_idx ON entitlements (expires_at) WHERE source <> 'stripe';
-CREATE OR REPLACE FUNCTION entitle_subscribers() RETURNS bigint
-LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
-    SELECT @private@.run_step('apply subscriptions',
-        $step$SELECT @private@.entitle(s.*) FROM @schema@.subscriptions s WHERE s.id = ANY ($1)$step$,
-        ARRAY(SELECT s.id FROM @schema@.entitlements e JOIN @schema@.subscriptions s ON s.user_id = e.user_id
-              JOIN @schema@.users u ON u.id = e.user_id
-              WHERE e.source <> 'stripe' AND e.expires_at <= now() AND u.deleted_at IS NULL AND @private@.paid_until(s.*) > now()
-              FOR NO KEY UPDATE OF s SKIP LOCKED), now())
-$$;
-COMMENT ON FUNCTION entitle_subscribers() IS
-    'Internal. Replaces the expired entitlements of other sources by those of paid subscriptions, and returns their number. Volatile. For maintain().';

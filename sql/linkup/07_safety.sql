@@ -19,6 +19,8 @@ CREATE TABLE safety_holds (
 );
 COMMENT ON TABLE safety_holds IS
     'Safety restrictions on users. A user on hold is not invited and cannot initiate a LinkUp, until the hold expires or is cleared.';
+COMMENT ON COLUMN safety_holds.cleared_at IS
+    'The time at which the hold was lifted. Setting it also sets state to none. A new hold clears it.';
 CREATE INDEX safety_holds_state_idx ON safety_holds (state);
 CREATE INDEX safety_holds_applied_by_admin_idx ON safety_holds (applied_by_admin);
 

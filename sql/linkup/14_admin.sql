@@ -2,7 +2,7 @@
 
 CREATE TABLE admin_users (
     id         uuid        NOT NULL DEFAULT gen_random_uuid(),
-    email      @type_of:admin_users.email:text@ NOT NULL,
+    email      @type_of:admin_users.email:citext@ NOT NULL,
     role       text        NOT NULL,
     created_at timestamptz NOT NULL DEFAULT now(),
     updated_at timestamptz NOT NULL DEFAULT now(),

@@ -55,42 +55,6 @@ CREATE OR REPLACE TRIGGER users_forget_phone_hash AFTER UPDATE OF phone_hash ON 
     FOR EACH ROW WHEN (NEW.state = 'deleted' AND NEW.phone_hash <> OLD.phone_hash)
     EXECUTE FUNCTION forget_phone_hash();
 
--- A detached card keeps its former customer, so that later events of that card find the user.
-CREATE OR REPLACE FUNCTION without_person(payload jsonb) RETURNS jsonb
-LANGUAGE sql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
-    SELECT pg_catalog.jsonb_build_object('created', payload -> 'created', 'data', pg_catalog.jsonb_build_object('object',
-        (SELECT pg_catalog.jsonb_object_agg(o.key, o.value) FROM pg_catalog.jsonb_each(
-             CASE pg_catalog.jsonb_typeof(payload #> '{data,object}') WHEN 'object' THEN payload #> '{data,object}' END
-             || pg_catalog.jsonb_strip_nulls(pg_catalog.jsonb_build_object('customer',
-                    CASE WHEN payload #>> '{data,object,customer}' IS NULL THEN payload #> '{data,previous_attributes,customer}' END,
-                    'current_period_end', coalesce(payload #> '{data,object,current_period_end}',
-                                                   payload #> '{data,object,items,data,0,current_period_end}')))) o
-         WHERE o.key IN ('id', 'object', 'customer', 'subscription', 'status', 'currency', 'amount_total', 'amount_paid',
-                         'amount_due', 'amount', 'total', 'current_period_end', 'cancel_at_period_end', 'cancel_at',
-                         'charge', 'payment_intent', 'refunded', 'amount_refunded')
-           AND pg_catalog.jsonb_typeof(o.value) IN ('string', 'number', 'boolean'))))
-$$;
-COMMENT ON FUNCTION without_person(jsonb) IS
-    'Returns what accounting needs of a Stripe event: ids, amounts, status and times. Immutable. For people who leave, and for events without a customer.';
-
--- No erasure could reliably find an event that names no customer, such as a review without a charge.
--- The events customer.created, .updated and .deleted have the customer in their id, and a thin event
--- (v1.…) has only ids.
-CREATE OR REPLACE FUNCTION forget_customer() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    IF coalesce(NEW.payload #>> '{data,object,customer}', NEW.payload #>> '{data,previous_attributes,customer}') IS NULL
-       AND NEW.event_type !~ '^(customer[.](created|updated|deleted)$|v[0-9]+[.])' AND NEW.payload IS DISTINCT FROM OLD.payload THEN
-        NEW.payload := @schema@.without_person(NEW.payload);
-    END IF;
-    RETURN NEW;
-END;
-$$;
-COMMENT ON FUNCTION forget_customer() IS
-    'Trigger: stores an event that names no customer without its personal data.';
-CREATE OR REPLACE TRIGGER stripe_events_forget_customer BEFORE INSERT OR UPDATE OF payload ON stripe_events
-    FOR EACH ROW EXECUTE FUNCTION forget_customer();
-
 CREATE OR REPLACE FUNCTION @private@.lock_for_deletion(user_id uuid) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

@@ -1,5 +1,5 @@
 -- Erases a deleted user from the audit logs: from the module's own, and from those in which the
--- application audits the module's tables.
+-- application audits the module's tables, or has audited them.
 
 -- erase_user overwrites the row of users instead of deleting it, so a log takes that for an ordinary
 -- UPDATE, and stores the old name. It calls this first, because it also deletes rows.
@@ -13,7 +13,7 @@ DECLARE
         $of$t.user_id = $1 OR t.user_id IS NULL AND @private@.user_of_row($2, 'user_id', to_jsonb(t.*)) = $1$of$;
 BEGIN
     FOR audited IN
-        SELECT t.tgrelid::regclass AS relation, own.*
+        SELECT t.relation, l.logs, own.*
         FROM (VALUES
             ('users', 'id', 't.id = $1'),
             ('profiles', 'id', 't.user_id = $1'),
@@ -24,7 +24,9 @@ BEGIN
             ('sms_messages', 'id', has_address),
             ('sms_outbound_jobs', 'id', has_address),
             ('message_events', 'id', has_address),
-            ('stripe_events', 'id', $of$@private@.user_of_row($2, '', to_jsonb(t.*)) = $1$of$),
+            ('stripe_events', 'id',
+             $of$@private@.user_of_row($2, '', to_jsonb(t.*)) = $1
+                 OR t.payload #>> '{data,object,customer}' IS NULL AND $1 = ANY (@private@.users_in_event(t.payload))$of$),
             ('domain_events', 'id', $of$t.entity_id = ANY ($1 || ARRAY(
                 SELECT p.id FROM @schema@.profiles p WHERE p.user_id = $1
                 UNION ALL SELECT m.auth_user_id FROM @schema@.auth_user_map m WHERE m.user_id = $1))$of$),
@@ -37,34 +39,35 @@ BEGIN
             ('user_blocks', 'id', 't.blocker_user_id = $1'),
             ('safety_reports', 'id', 't.reporter_user_id = $1'),
             ('safety_incidents', 'id', 't.reporter_user_id = $1')) AS own (name, key, condition)
-        JOIN pg_trigger t ON t.tgrelid = to_regclass($name$@schema@.$name$ || own.name) AND t.tgname = 'audit_record_update'
+        CROSS JOIN to_regclass($name$@schema@.$name$ || own.name) AS t (relation)
+        JOIN LATERAL (SELECT array_agg(a.log) FROM community_core.audit_logs_of(t.relation) AS a (log)) AS l (logs) ON l.logs IS NOT NULL
     LOOP
         EXECUTE format('SELECT jsonb_agg(t.%I) FROM %s t WHERE %s', audited.key, audited.relation, audited.condition)
             INTO keys USING person, audited.name::name;
-        tables := tables || jsonb_build_object('relation', audited.relation, 'keys', keys);
+        tables := tables || (SELECT jsonb_agg(jsonb_build_object('relation', audited.relation, 'log', l.log, 'keys', keys))
+                             FROM unnest(audited.logs) AS l (log));
     END LOOP;
     RETURN tables;
 END;
 $$;
 COMMENT ON FUNCTION @private@.audited_rows(uuid) IS
-    'Internal. Returns each audited table in which an erasure overwrites or deletes rows, with the keys of the user''s rows. Volatile.';
+    'Internal. Returns each present and former log of the tables in which an erasure overwrites or deletes rows, with the keys of the user''s rows. Volatile.';
 
 CREATE OR REPLACE FUNCTION @private@.erase_logged_rows(tables jsonb) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     audited record;
 BEGIN
-    FOR audited IN SELECT t.* FROM jsonb_to_recordset(tables) AS t (relation regclass, keys text[]) LOOP
+    FOR audited IN SELECT t.* FROM jsonb_to_recordset(tables) AS t (relation regclass, log oid, keys text[]) LOOP
         BEGIN
-            PERFORM community_core.erase_audit_record(audited.relation, k.key) FROM unnest(audited.keys) AS k (key);
+            PERFORM community_core.erase_audit_record(audited.relation, k.key, audited.log) FROM unnest(audited.keys) AS k (key);
         EXCEPTION
             -- A legal hold refuses the call, even in a trigger. maintain() erases the queued entries once the hold is lifted.
             WHEN object_not_in_prerequisite_state THEN
                 INSERT INTO community_state.postponed_erasure AS p (log, subject, entries)
-                SELECT a.name::regclass, 'record:' || k.key, array_agg(h.entry::text)
-                FROM community_core.attachments(audited.relation) a, unnest(audited.keys) AS k (key),
-                     community_core.audit_history(audited.relation, k.key) h
-                WHERE a.engine = 'recording' AND a.table_name = audited.relation::text GROUP BY a.name, k.key
+                SELECT audited.log, 'record:' || k.key, array_agg(h.entry::text)
+                FROM unnest(audited.keys) AS k (key), community_core.audit_history(audited.relation, k.key, audited.log) h
+                GROUP BY k.key
                 ON CONFLICT ON CONSTRAINT postponed_erasure_pkey DO UPDATE SET entries = p.entries || excluded.entries;
             -- The application has chosen a log that cannot be erased, or one of another role.
             WHEN invalid_parameter_value OR insufficient_privilege THEN

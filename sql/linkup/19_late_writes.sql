@@ -45,10 +45,7 @@ BEGIN
         named := coalesce(@private@.customer_of_event(payload), payload #>> '{data,object,id}');
         SELECT c.user_id INTO person FROM @private@.all_stripe_customers c WHERE c.stripe_customer_id = named;
         -- A checkout names its user before its customer is linked.
-        named := coalesce(payload #>> '{data,object,client_reference_id}', payload #>> '{data,object,metadata,user_id}');
-        IF person IS NULL AND named ~* '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' THEN
-            person := named;
-        END IF;
+        person := coalesce(person, (@private@.users_in_event(payload))[1]);
     END IF;
     RETURN person;
 END;

@@ -1,5 +1,5 @@
--- customers.last_purchase_date is computed from revenue, but the server can also import it with a
--- customer whose sales it does not import. A sale never lowers the column below that date.
+-- customers.last_purchase_date is computed from revenue, but an admin or the server can also import
+-- it with a customer, without the sales. A sale never lowers the column below that date.
 
 CREATE TABLE @private@.imported_purchase_dates (
     customer_id  uuid        NOT NULL,
@@ -50,8 +50,8 @@ SELECT community_core.create_rollup('@schema@.customers', 'last_purchase_date',
     $$max(date::timestamp AT TIME ZONE 'UTC')$$, '@schema@.revenue',
     child_key => '{customer_id}', parent_key => '{id}', filter => 'amount > 0', protect => false);
 
--- protect_columns lets service_role write the column. An ORM that saves a customer as it was before
--- the last sale must not take the date back, so only the owner, as whom the rollup runs, changes it.
+-- An ORM that saves a customer as it was before the last sale must not take the date back, so only
+-- the owner, as whom the rollup runs, changes it.
 CREATE OR REPLACE FUNCTION @private@.keep_purchase_date() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

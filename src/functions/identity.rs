@@ -1,8 +1,10 @@
 //! SQL functions that return the caller of a request, from the setting `request.jwt.claims`. A
 //! malformed claim makes the request anonymous. It never raises an error or selects another user.
-//! `is_service` ignores the claims, and checks the caller's database role.
+//! `is_service` ignores the claims, and checks the caller's database role. `is_living_account`
+//! checks the account, because a token stays valid after its account is deleted.
 
-use crate::pg::{catalog, claims, owner_rights};
+use crate::pg::query::Snapshot;
+use crate::pg::{account, catalog, claims, owner_rights};
 use pgrx::prelude::*;
 use pgrx::{JsonB, Uuid};
 use serde_json::Value;
@@ -33,6 +35,12 @@ fn request_user() -> Option<Uuid> {
     claims::user()
 }
 
+#[pg_extern(stable, parallel_safe, strict)]
+fn is_living_account(account_id: Uuid) -> Option<bool> {
+    let _snapshot = Snapshot::Active.enter();
+    account::is_living(account_id)
+}
+
 #[pg_extern(stable, parallel_restricted)]
 fn is_service() -> bool {
     let registry = catalog::find_named(c"community_state", c"module");
@@ -47,6 +55,7 @@ extension_sql_file!(
     requires = [
         request_claims,
         request_user,
+        is_living_account,
         is_service,
         clean_value,
         signup_name,

@@ -106,9 +106,9 @@ pub fn without_directive(definition: &str) -> String {
 
 const TYPE_OF: &str = "@type_of:";
 
-/// Replaces `@type_of:table.column:default@` with the column's type if `existing` finds the column,
-/// and otherwise with the default.
-pub fn fill_types(text: &str, existing: impl Fn(&str, &str) -> Option<String>) -> String {
+/// Replaces `@type_of:table.column:default@` with the type that `existing` returns for the table,
+/// the column and the default, and otherwise with the default.
+pub fn fill_types(text: &str, existing: impl Fn(&str, &str, &str) -> Option<String>) -> String {
     let mut filled = String::with_capacity(text.len());
     let mut rest = text;
     while let Some((before, after)) = rest.split_once(TYPE_OF) {
@@ -122,7 +122,7 @@ pub fn fill_types(text: &str, existing: impl Fn(&str, &str) -> Option<String>) -
             Some(((table, column), default, tail)) => {
                 // The default may include a clause, as in `uuid DEFAULT gen_random_uuid()`. Keep
                 // it, unless the existing column has another type.
-                match existing(table, column) {
+                match existing(table, column, default) {
                     Some(actual) if !default.starts_with(&actual) => filled.push_str(&actual),
                     _ => filled.push_str(default),
                 }
@@ -145,13 +145,13 @@ mod filling {
     #[test]
     fn a_type_placeholder_takes_the_type_of_an_existing_column_and_else_its_default() {
         let text = "milestone_id @type_of:milestones.id:uuid@ NULL, x @type_of:a.b:text@";
-        let existing = |table: &str, _: &str| (table == "milestones").then(|| "bigint".to_owned());
+        let existing = |table: &str, _: &str, _: &str| (table == "milestones").then(|| "bigint".to_owned());
         assert_eq!(
             fill_types(text, existing),
             "milestone_id bigint NULL, x text"
         );
         let text = "id @type_of:t.id:uuid DEFAULT gen_random_uuid()@";
-        let of_type = |name: &str| fill_types(text, |_, _| Some(name.to_owned()));
+        let of_type = |name: &str| fill_types(text, |_, _, _| Some(name.to_owned()));
         assert_eq!(of_type("uuid"), "id uuid DEFAULT gen_random_uuid()");
         assert_eq!(of_type("bigint"), "id bigint");
     }

@@ -59,7 +59,7 @@ fn names(module: &Module) -> HashSet<String> {
     let topics = module.topics(module.part_names().len());
     let statements = topics
         .iter()
-        .flat_map(|text| split(&schema.fill(&fill_types(text, |_, _| None))));
+        .flat_map(|text| split(&schema.fill(&fill_types(text, |_, _, _| None))));
     let names = statements.filter_map(|statement| match statement.kind {
         StatementKind::CreateTable { table: name, .. }
         | StatementKind::CreateView(name)

@@ -179,9 +179,11 @@ DELETE FROM app_private.closed_organizations;
 ALTER TABLE app.revenue DISABLE ROW LEVEL SECURITY;
 SELECT linkup.ingest_stripe_event('evt_1', 'charge.dispute.updated',
     '{"created": 1, "data": {"object": {"id": "dp_1", "charge": "ch_1", "status": "lost"}}}');
-INSERT INTO linkup.stripe_events (stripe_event_id, event_type, payload, received_at) VALUES ('evt_2', 'invoice.paid', '{}', now() - interval '2 hours');
 INSERT INTO linkup.users (id, phone_e164, phone_hash, first_name, last_name, birthday, sms_consent, age_consent, terms_consent, privacy_consent)
 VALUES (test.id(1), '+14155550101', repeat('a', 64), 'Ada', 'Low', '1990-01-01', true, true, true, true);
+SELECT linkup.link_stripe_customer(test.id(1), 'cus_1');
+INSERT INTO linkup.stripe_events (stripe_event_id, event_type, payload, received_at)
+VALUES ('evt_2', 'customer.subscription.deleted', '{"created": 1, "data": {"object": {"id": "sub_1", "customer": "cus_1"}}}', now() - interval '2 hours');
 INSERT INTO linkup.safety_holds (user_id, state, applied_at, cleared_at) VALUES (test.id(1), 'soft_hold', now(), now() - interval '1 day');
 INSERT INTO linkup_private.skipped_rows VALUES ('expire LinkUps', test.id(1), 'a trigger refused it');
 INSERT INTO community_state.catch_up VALUES ('app', 1, 'A step.', 'SELECT NULL::text');

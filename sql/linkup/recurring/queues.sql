@@ -7,4 +7,5 @@ VALUES
     ('sms_outbound_jobs', 'waiting_sms_jobs',
      $$status = 'failed' AND coalesce(last_error, '') !~ '^(no sms_consent|withheld: )'$$, true,
      NULL, NULL),
-    ('stripe_events', 'waiting_stripe_events', $$processing_error IS NOT NULL$$, false, NULL, NULL)
+    ('stripe_events', 'waiting_stripe_events',
+     $$processing_error IS NOT NULL AND event_type ~ '^(v[0-9]+[.])?customer[.]subscription[.]'$$, false, NULL, NULL)

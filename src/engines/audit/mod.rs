@@ -259,6 +259,12 @@ fn erase_audit_record_entries(
     )
 }
 
+#[pg_extern(strict)]
+fn audit_logs_of(target: Regclass) -> SetOfIterator<'static, pg_sys::Oid> {
+    let _snapshot = Snapshot::PerQuery.enter();
+    SetOfIterator::new(erase::all_logs(target.oid()))
+}
+
 #[pg_extern]
 fn seal_audit(log: Option<Regclass>) -> i64 {
     let _snapshot = Snapshot::PerQuery.enter();
@@ -378,6 +384,7 @@ extension_sql_file!(
         history::audit_row_at,
         erase_audit_record,
         erase_audit_record_entries,
+        audit_logs_of,
         verify_audit,
         audit_checkpoint,
         erase_audit_subject,

@@ -11,6 +11,7 @@
 use super::confirmation::{self, RowCheck};
 use super::dangers::NewAdoption;
 use super::finding::{InstallEffect, InstallFinding};
+use super::readable_logs::LogCheck;
 use super::table_access::{self, Access};
 use super::usage::TableUsage;
 use super::{addresses, clashes, obstacles};
@@ -136,8 +137,15 @@ impl AdoptionState {
             !self.withheld.contains(&one.key) || self.new_tables.contains(&one.key.relation)
         });
 
+        let logs = LogCheck {
+            found,
+            new_tables: &self.new_tables,
+            made: &self.made,
+            withheld: &self.withheld,
+        };
         for usage in table_access::adopted(schema, &self.before, expected) {
             findings.extend(self.open_addresses(module, usage, found));
+            findings.extend(logs.obstacles(usage));
             findings.extend(self.access_warnings(usage));
             findings.extend(confirmation::warning(usage));
         }
@@ -173,7 +181,6 @@ impl AdoptionState {
         };
         findings.extend(adoption.structure_obstacles(&new));
         findings.extend(adoption.keys_that_write_logs(&module.topics(parts).concat()));
-        findings.extend(adoption.readable_logs());
         findings.extend(adoption.dangers(&new));
         findings
     }

@@ -25,7 +25,7 @@ impl Script {
     }
 
     /// Reads the files for a trial installation in the schema `scratch`, which will be rolled back.
-    /// Placeholders such as `@type_of:users.email:text@` get the column's type in `real_schema`.
+    /// Placeholders such as `@type_of:users.email:citext@` get the column's type in `real_schema`.
     pub fn for_trial(module: &Module, parts: usize, scratch: &str, real_schema: &str) -> Script {
         let topics = module.topics(parts);
         let topics = topics
@@ -37,8 +37,10 @@ impl Script {
     fn read(topics: Vec<String>, schema: &str, real_schema: &str) -> Script {
         let names = SchemaNames::of(schema);
         let statements = |text: &String| {
-            let text =
-                placeholders::fill_types(text, |table, name| column_type(real_schema, table, name));
+            let text = placeholders::fill_types(text, |table, name, default| {
+                column_type(real_schema, table, name)
+                    .or_else(|| (default == "citext").then(citext_or_text))
+            });
             with_standard_sql(|| split(&names.fill(&text)))
         };
         let statements: Vec<_> = topics.iter().flat_map(statements).collect();
@@ -70,4 +72,13 @@ fn column_type(schema: &str, table: &str, column: &str) -> Option<String> {
                  WHERE n.nspname IN ($1, $1 || '_private') AND c.relname = $2::name AND a.attname = $3
                    AND a.attnum > 0 AND NOT a.attisdropped";
     query::value(query, &[schema.into(), table.into(), column.into()])
+}
+
+/// Returns the qualified type of the extension `citext`, or `text` if the database lacks that
+/// extension or the current user may not use it.
+fn citext_or_text() -> String {
+    let query = "SELECT format('%s.citext', t.typnamespace::regnamespace)
+                 FROM pg_extension e JOIN pg_type t ON (t.typnamespace, t.typname) = (e.extnamespace, e.extname)
+                 WHERE e.extname = 'citext' AND has_schema_privilege(t.typnamespace, 'USAGE') AND has_type_privilege(t.oid, 'USAGE')";
+    query::value(query, &[]).unwrap_or_else(|| "text".to_owned())
 }

@@ -59,3 +59,42 @@ CREATE OR REPLACE TRIGGER payout_accounts_pay_bounties_out
     AFTER INSERT OR UPDATE OF kyc_status, status ON payout_accounts FOR EACH ROW
     WHEN (NEW.kyc_status = 'verified' AND NEW.status = 'active' AND NEW.profile_id IS NOT NULL)
     EXECUTE FUNCTION pay_bounty_out('profile_id');
+
+-- The job with the key bounty:<id> is the only record that a bounty is paid. If the server replaced it
+-- by a job with another key, enqueue_bounty_payouts would pay the bounty again.
+CREATE OR REPLACE FUNCTION @private@.keep_bounty_payout() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF current_setting('payout_import.replaced_key', true) IS DISTINCT FROM OLD.idempotency_key AND EXISTS (
+           SELECT FROM @schema@.bounties b
+           WHERE b.id = right(OLD.idempotency_key, 36)::uuid AND b.status = 'released' AND b.recipient_id IS NOT NULL
+             AND b.closed_at > now() - interval '7 years' AND NOT @private@.has_lost_funding(b.id)) THEN
+        RAISE EXCEPTION 'payout % is kept, because it pays bounty %', OLD.id, right(OLD.idempotency_key, 36)
+            USING ERRCODE = 'check_violation',
+                  HINT = 'To pay another account of the recipient, update the payout_account_id of this job before its first claim.';
+    END IF;
+    RETURN OLD;
+END;
+$$;
+COMMENT ON FUNCTION @private@.keep_bounty_payout() IS
+    'Internal. Trigger: refuses (23514) to delete the job of a bounty that would be queued again.';
+CREATE OR REPLACE TRIGGER payout_jobs_keep_bounty BEFORE DELETE ON payout_jobs FOR EACH ROW
+    WHEN (OLD.idempotency_key ~ '^bounty:[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$')
+    EXECUTE FUNCTION @private@.keep_bounty_payout();
+
+-- Importing the ledger of a released bounty queues its payout. An import with ON CONFLICT DO NOTHING
+-- would then skip the paid job, and a worker would pay the queued one.
+CREATE OR REPLACE FUNCTION @private@.replace_queued_payout() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM set_config('payout_import.replaced_key', NEW.idempotency_key, true);
+    DELETE FROM @schema@.payout_jobs j WHERE j.idempotency_key = NEW.idempotency_key AND j.status = 'queued' AND j.attempts = 0;
+    PERFORM set_config('payout_import.replaced_key', '', true);
+    RETURN NEW;
+END;
+$$;
+COMMENT ON FUNCTION @private@.replace_queued_payout() IS
+    'Internal. Trigger: a payout of a bounty that is imported as paid replaces the unclaimed job with its key.';
+CREATE OR REPLACE TRIGGER payout_jobs_replace_queued BEFORE INSERT ON payout_jobs FOR EACH ROW
+    WHEN (NEW.status = 'paid' AND starts_with(NEW.idempotency_key, 'bounty:'))
+    EXECUTE FUNCTION @private@.replace_queued_payout();

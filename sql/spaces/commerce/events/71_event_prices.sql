@@ -100,6 +100,8 @@ SELECT community_core.create_value_rules('event_coupons',
                 "event_coupons_discount_value_check": "discount_value must be more than 0, and at most 100 for a percentage",
                 "event_coupons_redemptions_check": "max_redemptions must cover the redemptions so far"}');
 CREATE UNIQUE INDEX event_coupons_event_id_code_idx ON event_coupons (event_id, lower(code));
+-- ON CONFLICT (event_id, code) cannot use the index above.
+CREATE UNIQUE INDEX event_coupons_event_id_code_exact_idx ON event_coupons (event_id, code);
 
 CREATE POLICY event_coupons_select_moderator ON event_coupons
     FOR SELECT TO authenticated USING (event_id = ANY (ARRAY(SELECT moderated_event_ids())));

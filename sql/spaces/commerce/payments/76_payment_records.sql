@@ -157,6 +157,10 @@ CREATE OR REPLACE TRIGGER payout_jobs_record_end
     AFTER UPDATE OF status ON payout_jobs FOR EACH ROW
     WHEN (OLD.status <> NEW.status AND (OLD.status = 'dead' OR NEW.status IN ('paid', 'dead')))
     EXECUTE FUNCTION record_staff_action('payout');
+CREATE OR REPLACE TRIGGER payout_jobs_record_move
+    AFTER UPDATE OF payout_account_id ON payout_jobs FOR EACH ROW
+    WHEN (OLD.payout_account_id <> NEW.payout_account_id)
+    EXECUTE FUNCTION record_staff_action('payout');
 CREATE OR REPLACE TRIGGER donations_record_refund
     AFTER INSERT ON donations FOR EACH ROW WHEN (NEW.refund_of IS NOT NULL)
     EXECUTE FUNCTION record_staff_action(

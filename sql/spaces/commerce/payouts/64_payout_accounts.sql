@@ -203,8 +203,13 @@ BEGIN
         END IF;
         RETURN OLD;
     ELSIF TG_OP = 'UPDATE' THEN
-        IF (NEW.id, NEW.payout_account_id, NEW.amount, NEW.currency, NEW.idempotency_key, NEW.created_at)
-           IS DISTINCT FROM (OLD.id, OLD.payout_account_id, OLD.amount, OLD.currency, OLD.idempotency_key, OLD.created_at)
+        IF (NEW.id, NEW.amount, NEW.currency, NEW.idempotency_key, NEW.created_at)
+           IS DISTINCT FROM (OLD.id, OLD.amount, OLD.currency, OLD.idempotency_key, OLD.created_at)
+           -- The job of a bounty cannot be replaced, so until its first claim it can move to another account of its recipient.
+           OR (NEW.payout_account_id <> OLD.payout_account_id AND NOT (
+               starts_with(OLD.idempotency_key, 'bounty:') AND (OLD.status, OLD.attempts) = ('queued', 0) AND EXISTS (
+                   SELECT FROM @schema@.payout_accounts former JOIN @schema@.payout_accounts a ON a.profile_id = former.profile_id
+                   WHERE former.id = OLD.payout_account_id AND a.id = NEW.payout_account_id)))
            OR (OLD.status = 'paid' AND NEW.revision = OLD.revision AND pg_catalog.to_jsonb(NEW) <> pg_catalog.to_jsonb(OLD)) THEN
             RAISE EXCEPTION 'payout % cannot be changed', OLD.id
                 USING ERRCODE = 'check_violation', HINT = 'Queue another payout.';
@@ -230,7 +235,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION keep_payout_job() IS
-    'Trigger: refuses changes of the amount and the account, direct changes of a paid job, payments to an account that is not verified and active, and the deletion of a claimed or paid job within seven years (23514).';
+    'Trigger: refuses changes of the amount, of the account except in an unclaimed job of a bounty, direct changes of a paid job, payments to an account that is not verified and active, and the deletion of a claimed or paid job within seven years (23514).';
 CREATE OR REPLACE TRIGGER payout_jobs_keep
     BEFORE UPDATE OR DELETE ON payout_jobs FOR EACH ROW EXECUTE FUNCTION keep_payout_job();
 -- Checks a new row after the INSERT, because a BEFORE trigger also fires for an upsert of an

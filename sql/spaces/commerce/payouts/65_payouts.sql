@@ -30,7 +30,8 @@ $$;
 COMMENT ON FUNCTION enqueue_payout(text, uuid, numeric, text, timestamptz) IS
 $$Queues a payout once, and returns its job.
 
-To correct a mistake, delete the job before its first claim, and queue another.
+To correct a mistake, delete the job before its first claim, and queue another. The job of a bounty cannot be deleted: set its
+`payout_account_id` to another account of the recipient instead.
 Arguments:
 - idempotency_key: A key of your choice. A retry with the same key returns the same row.
 - payout_account_id: The account that receives the money.

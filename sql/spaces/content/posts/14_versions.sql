@@ -45,6 +45,9 @@ CREATE POLICY post_versions_select_reader ON post_versions
 
 -- The UPDATE of the post locks its row until the commit, so concurrent changes cannot take the same
 -- number.
+--
+-- An AFTER trigger of the application can update the post again before this one fires, for example to
+-- render its body into content. That UPDATE has then stored the present version, and NEW is outdated.
 CREATE OR REPLACE FUNCTION record_version() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -52,14 +55,22 @@ DECLARE
     editor   uuid := CASE TG_OP WHEN 'INSERT' THEN NEW.author_id END;
 BEGIN
     IF TG_OP = 'UPDATE' THEN
-        SELECT max(v.version_number) INTO previous FROM @schema@.post_versions v WHERE v.post_id = NEW.id;
+        SELECT (SELECT max(v.version_number) FROM @schema@.post_versions v WHERE v.post_id = NEW.id) INTO previous
+        FROM @schema@.posts p
+        WHERE p.id = NEW.id AND (p.title, p.body, p.content) IS NOT DISTINCT FROM (NEW.title, NEW.body, NEW.content);
+        IF NOT FOUND THEN
+            RETURN NULL;
+        ELSIF previous IS NULL AND pg_trigger_depth() > 1 THEN
+            editor := NEW.author_id;
+        END IF;
     END IF;
     IF editor IS DISTINCT FROM auth.uid() THEN
         editor := coalesce((SELECT p.id FROM @schema@.profiles p WHERE p.id = auth.uid()), editor);
     END IF;
     INSERT INTO @schema@.post_versions (id, post_id, version_number, content, metadata, created_by)
     VALUES (community_core.uuid_v7(), NEW.id, 1 + coalesce(previous, 0), NEW.content,
-            jsonb_build_object('title', NEW.title, 'body', NEW.body, 'template_id', NEW.template_id), editor);
+            jsonb_build_object('title', NEW.title, 'body', NEW.body, 'template_id', NEW.template_id), editor)
+    ON CONFLICT DO NOTHING;
     RETURN NULL;
 END;
 $$;

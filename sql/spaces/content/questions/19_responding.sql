@@ -22,10 +22,9 @@ CREATE OR REPLACE FUNCTION @private@.may_respond(space_id uuid, post_id uuid, an
 RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+    PERFORM FROM @private@.writable_spaces w WHERE w.id = space_id AND w.profile_id = auth.uid();
     -- This is caller_id written out, because every post, comment and vote would pay for the call.
-    PERFORM FROM @private@.writable_spaces w, (SELECT NULL::timestamptz AS deleted_at) AS fallback
-    WHERE w.id = space_id AND w.profile_id = auth.uid() AND (SELECT deleted_at IS NULL FROM auth.users u WHERE u.id = w.profile_id);
-    IF NOT FOUND OR community_core.is_anonymous_guest() THEN
+    IF NOT FOUND OR community_core.is_anonymous_guest() OR community_core.is_living_account(auth.uid()) IS NOT TRUE THEN
         PERFORM @schema@.require_writer(space_id, auth.uid());
         RETURN false;
     END IF;

@@ -35,8 +35,10 @@ COMMENT ON FUNCTION words_of(text, text, text, jsonb) IS
 CREATE OR REPLACE FUNCTION note_words() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    language text;
-    found    tsvector;
+    language   text;
+    found      tsvector;
+    inserted   bigint;
+    is_current boolean;
 BEGIN
     IF TG_OP = 'DELETE' THEN
         DELETE FROM @private@.search_words w WHERE w.id = OLD.id AND w.kind = TG_ARGV[0];
@@ -57,7 +59,21 @@ BEGIN
     END IF;
     INSERT INTO @private@.search_words AS w (id, kind, space_id, created_at, words)
     VALUES (NEW.id, TG_ARGV[0], NEW.space_id, NEW.created_at, found)
-    ON CONFLICT (id, kind) DO UPDATE SET words = excluded.words;
+    ON CONFLICT (id, kind) DO NOTHING;
+    GET DIAGNOSTICS inserted = ROW_COUNT;
+    IF inserted > 0 THEN
+        RETURN NULL;
+    END IF;
+
+    -- An AFTER trigger of the application may have updated the text again. Its words are then stored already.
+    CASE TG_ARGV[0]
+        WHEN 'post' THEN
+            is_current := EXISTS (SELECT FROM @schema@.posts p
+                                  WHERE p.id = NEW.id AND (p.title, p.body, p.content) = (NEW.title, NEW.body, NEW.content));
+        WHEN 'answer' THEN is_current := EXISTS (SELECT FROM @schema@.answers a WHERE a.id = NEW.id AND a.body = NEW.body);
+        WHEN 'comment' THEN is_current := EXISTS (SELECT FROM @schema@.comments c WHERE c.id = NEW.id AND c.body = NEW.body);
+    END CASE;
+    UPDATE @private@.search_words w SET words = found WHERE w.id = NEW.id AND w.kind = TG_ARGV[0] AND is_current;
     RETURN NULL;
 END;
 $$;

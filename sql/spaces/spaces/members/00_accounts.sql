@@ -1,4 +1,4 @@
--- Checks of the caller's account. A token stays valid after its account is soft-deleted, and an
+-- Checks of the caller's account. A token stays valid after its account is deleted, and an
 -- anonymous sign-in has the role authenticated. Both get the access of a guest.
 
 CREATE OR REPLACE FUNCTION @private@.require_account() RETURNS boolean
@@ -15,5 +15,5 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION @private@.require_account() IS
-    'Refuses (42501) a soft-deleted account and an anonymous sign-in, and otherwise returns true. Stable. For policies and other functions.';
+    'Refuses (42501) a deleted or soft-deleted account and an anonymous sign-in, and otherwise returns true. Stable. For policies and other functions.';
 GRANT EXECUTE ON FUNCTION @private@.require_account() TO authenticated;

@@ -138,7 +138,7 @@ BEGIN
     SELECT to_jsonb(u) -> 'raw_user_meta_data' INTO given FROM auth.users u WHERE u.id = person;
     IF NOT FOUND THEN
         RETURN;
-    ELSIF person = auth.uid() OR (may_be_actor AND community_core.is_service()) THEN
+    ELSIF (person = auth.uid() AND NOT @schema@.is_site_banned()) OR (may_be_actor AND community_core.is_service()) THEN
         DELETE FROM @private@.unused_profiles n WHERE n.id = person;
         BEGIN
             INSERT INTO @schema@.profiles AS p (id, display_name, avatar_url)

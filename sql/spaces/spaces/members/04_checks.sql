@@ -79,10 +79,9 @@ COMMENT ON VIEW @private@.writable_spaces IS
 CREATE OR REPLACE FUNCTION may_write_in(space_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+    PERFORM FROM @private@.writable_spaces w WHERE w.id = space_id AND w.profile_id = auth.uid();
     -- This is caller_id written out, because every post, comment and vote would pay for the call.
-    PERFORM FROM @private@.writable_spaces w, (SELECT NULL::timestamptz AS deleted_at) AS fallback
-    WHERE w.id = space_id AND w.profile_id = auth.uid() AND (SELECT deleted_at IS NULL FROM auth.users u WHERE u.id = w.profile_id);
-    RETURN FOUND AND NOT community_core.is_anonymous_guest();
+    RETURN FOUND AND NOT community_core.is_anonymous_guest() AND community_core.is_living_account(auth.uid()) IS TRUE;
 END;
 $$;
 COMMENT ON FUNCTION may_write_in(uuid) IS

@@ -17,6 +17,7 @@ use crate::engines::audit::log_copies::logged_table::{LoggedTable, NOW};
 use crate::engines::audit::log_copies::repetition;
 use crate::engines::audit::log_copies::{earlier, entries, live};
 use crate::engines::audit::reading::entry::LogEntry;
+use crate::engines::audit::reading::names::TableAlias;
 use crate::engines::audit::reading::timeline::Timeline;
 use crate::pg::catalog;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
@@ -221,24 +222,7 @@ pub fn all_readers(table: Oid) -> Vec<Rc<HistoryReader>> {
         .first()
         .map(|reader| reader.timeline.aliases.clone())
         .unwrap_or_default();
-    let tables = audited_tables::with_partitions(table);
-
-    // Skip a damaged log, so that it does not prevent erasure from the others. A lock timeout or a
-    // deadlock is raised, because that log may contain the values to erase.
-    let has_left = |log: &Oid| {
-        attempt_unless_locked(|| {
-            let log = Log::open(*log);
-            let timeline = Timeline::read(&log, &tables, &names);
-            let mut breaks = timeline.breaks.iter();
-            let lost_triggers = breaks.any(|one| one.cause == Some(GapCause::TriggersOff));
-            timeline.left.is_some() || (lost_triggers && stamps::is_default_log(&log))
-        })
-        .unwrap_or(false)
-    };
-    let former = former_logs::all()
-        .into_iter()
-        .filter(|log| Some(*log) != present)
-        .filter(has_left);
+    let former = stopped_logs(table, &names).into_iter();
     readers.extend(former.map(|log| HistoryReader::new(table, Some(log), &names).into()));
 
     if readers.is_empty() {
@@ -247,6 +231,36 @@ pub fn all_readers(table: Oid) -> Vec<Rc<HistoryReader>> {
     } else {
         readers
     }
+}
+
+/// Returns the table's current log, if any, and the logs in which its auditing was stopped.
+pub fn all_logs(table: Oid) -> Vec<Oid> {
+    let present = audited_tables::current_log(table).into_iter();
+    present.chain(stopped_logs(table, &[])).collect()
+}
+
+/// Returns the logs that the table used before. `names` are its former names.
+fn stopped_logs(table: Oid, names: &[TableAlias]) -> Vec<Oid> {
+    let present = audited_tables::current_log(table);
+    let tables = audited_tables::with_partitions(table);
+
+    // Skip a damaged log, so that it does not prevent erasure from the others. A lock timeout or a
+    // deadlock is raised, because that log may contain the values to erase.
+    let has_left = |log: &Oid| {
+        attempt_unless_locked(|| {
+            let log = Log::open(*log);
+            let timeline = Timeline::read(&log, &tables, names);
+            let mut breaks = timeline.breaks.iter();
+            let lost_triggers = breaks.any(|one| one.cause == Some(GapCause::TriggersOff));
+            timeline.left.is_some() || (lost_triggers && stamps::is_default_log(&log))
+        })
+        .unwrap_or(false)
+    };
+    former_logs::all()
+        .into_iter()
+        .filter(|log| Some(*log) != present)
+        .filter(has_left)
+        .collect()
 }
 
 /// Returns the ids of the row's entries. An erasure is limited to them, because rows of other
