@@ -244,10 +244,7 @@ pub fn allows_anonymous_sign_ins() -> bool {
 
 #[pg_extern(stable, parallel_safe)]
 pub fn is_anonymous_guest() -> bool {
-    !allows_anonymous_sign_ins()
-        && claims::claims()
-            .and_then(|mut claims| claims.remove("is_anonymous"))
-            .is_some_and(|claim| claim.as_bool().unwrap_or(claim == "true"))
+    !allows_anonymous_sign_ins() && claims::is_anonymous()
 }
 
 #[pg_extern(stable, parallel_safe, strict)]

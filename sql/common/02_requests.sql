@@ -16,9 +16,9 @@ COMMENT ON FUNCTION @private@.is_closed_account(uuid) IS
 CREATE OR REPLACE FUNCTION @private@.caller_id() RETURNS uuid
 LANGUAGE plpgsql STABLE PARALLEL SAFE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    caller CONSTANT uuid := CASE WHEN NOT community_core.is_anonymous_guest() THEN auth.uid() END;
+    caller CONSTANT uuid := auth.uid();
 BEGIN
-    RETURN CASE WHEN community_core.is_living_account(caller) THEN caller END;
+    RETURN CASE WHEN NOT community_core.is_anonymous_guest() AND community_core.is_living_account(caller) THEN caller END;
 END;
 $$;
 COMMENT ON FUNCTION @private@.caller_id() IS

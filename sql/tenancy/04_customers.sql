@@ -53,40 +53,10 @@ CREATE POLICY customers_update_admins ON customers
     WITH CHECK (organization_id = (SELECT administered_organization_id()));
 CREATE POLICY customers_delete_admins ON customers
     FOR DELETE TO authenticated USING (organization_id = (SELECT administered_organization_id()));
+-- 05_sale_dates.sql protects created_at and last_purchase_date.
 SELECT community_core.protect_columns('customers',
     maintained => '{total_revenue, updated_at}',
     immutable => '{organization_id}');
-
--- protect_columns has no list for a column that admins write in an INSERT only. A policy of the
--- application may let other members insert customers, and they get the defaults.
-CREATE OR REPLACE FUNCTION @private@.keep_customer_dates() RETURNS trigger
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    is_admin boolean;
-BEGIN
-    IF pg_has_role('service_role', 'USAGE') OR pg_has_role((SELECT c.relowner FROM pg_class c WHERE c.oid = TG_RELID), 'USAGE') THEN
-        RETURN NEW;
-    ELSIF TG_OP = 'UPDATE' THEN
-        NEW.created_at := OLD.created_at;
-        RETURN NEW;
-    END IF;
-
-    IF has_function_privilege($name$@schema@.administered_organization_id()$name$, 'EXECUTE') THEN
-        is_admin := NEW.organization_id = @schema@.administered_organization_id();
-    END IF;
-    NEW.created_at := coalesce(CASE WHEN is_admin THEN NEW.created_at END, now());
-    NEW.last_purchase_date := CASE WHEN is_admin THEN NEW.last_purchase_date END;
-    RETURN NEW;
-END
-$$;
-COMMENT ON FUNCTION @private@.keep_customer_dates() IS
-    'Internal. Trigger: ignores a client''s created_at and last_purchase_date, except in an admin''s INSERT.';
-CREATE OR REPLACE TRIGGER customers_import_dates BEFORE INSERT ON customers
-    FOR EACH ROW WHEN (NEW.created_at IS DISTINCT FROM now() OR NEW.last_purchase_date IS NOT NULL)
-    EXECUTE FUNCTION @private@.keep_customer_dates();
-CREATE OR REPLACE TRIGGER customers_keep_created_at BEFORE UPDATE ON customers
-    FOR EACH ROW WHEN (NEW.created_at IS DISTINCT FROM OLD.created_at)
-    EXECUTE FUNCTION @private@.keep_customer_dates();
 
 CREATE OR REPLACE FUNCTION delete_customer(customer_id uuid) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$

@@ -145,7 +145,8 @@ mod filling {
     #[test]
     fn a_type_placeholder_takes_the_type_of_an_existing_column_and_else_its_default() {
         let text = "milestone_id @type_of:milestones.id:uuid@ NULL, x @type_of:a.b:text@";
-        let existing = |table: &str, _: &str, _: &str| (table == "milestones").then(|| "bigint".to_owned());
+        let existing =
+            |table: &str, _: &str, _: &str| (table == "milestones").then(|| "bigint".to_owned());
         assert_eq!(
             fill_types(text, existing),
             "milestone_id bigint NULL, x text"

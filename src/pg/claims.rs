@@ -14,19 +14,41 @@ const USER_KEYS: [&str; 8] = [
     "actor", "actorid", "id", "sub", "subject", "uid", "user", "userid",
 ];
 
+/// The claims that nearly every policy reads.
+#[derive(Clone, Copy, Default)]
+struct SignIn {
+    user: Option<Uuid>,
+    is_anonymous: bool,
+}
+
 /// Returns the id of the signed-in user: the claim `sub`, if it is a uuid.
 pub fn user() -> Option<Uuid> {
+    sign_in()?.user
+}
+
+/// Checks whether the claim `is_anonymous` is true, as in Supabase's anonymous sign-ins.
+pub fn is_anonymous() -> bool {
+    sign_in().is_some_and(|sign_in| sign_in.is_anonymous)
+}
+
+fn sign_in() -> Option<SignIn> {
     // Cache the last result. Policies call this repeatedly, and the claims rarely change.
     backend_state! {
-        static LAST: RefCell<(String, Option<Uuid>)> = RefCell::default();
+        static LAST: RefCell<(String, SignIn)> = RefCell::default();
     }
     let text = claims_text()?;
     LAST.with_borrow_mut(|last| {
         if last.0 != text {
-            let person = parse(text).and_then(|claims| uuid(claims.get("sub")?.as_str()?));
-            *last = (text.to_owned(), person);
+            let claims = parse(text).unwrap_or_default();
+            let sign_in = SignIn {
+                user: claims.get("sub").and_then(Value::as_str).and_then(uuid),
+                is_anonymous: claims
+                    .get("is_anonymous")
+                    .is_some_and(|claim| claim.as_bool().unwrap_or(claim == "true")),
+            };
+            *last = (text.to_owned(), sign_in);
         }
-        last.1
+        Some(last.1)
     })
 }
 

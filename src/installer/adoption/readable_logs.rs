@@ -74,7 +74,8 @@ impl LogCheck<'_> {
         }
 
         let grants = read_grants(self.found, log.table);
-        let is_of_module = |key: &&FactKey| self.made.contains(key) && log.before.get(key).is_none();
+        let is_of_module =
+            |key: &&FactKey| self.made.contains(key) && log.before.get(key).is_none();
         if grants.iter().any(is_of_module) {
             return Some(format!(
                 "which app roles can read through your policies (first run {})",

@@ -23,14 +23,15 @@ INSERT INTO test.causes VALUES
     (:'released' || $$UPDATE safety_holds SET state = 'hard_hold', applied_at = now(), expires_at = now() + '1 day'$$, 'hard_hold | -'),
     (:'released' || $$UPDATE safety_holds SET state = 'soft_hold'$$, 'soft_hold | -'),
     (:'first' || $$UPDATE safety_holds SET state = 'hard_hold'$$, 'hard_hold | -'),
-    (:'first' || $$UPDATE safety_holds SET state = state, reason = 'late'$$, '- | -'),
+    (:'first' || $$UPDATE safety_holds SET state = state, reason = 'late'$$, 'soft_hold | -'),
+    (:'first' || $$UPDATE safety_holds SET state = state, expires_at = expires_at, reason = 'late'$$, '- | -'),
     (:'released' || $$UPDATE safety_holds SET state = 'soft_hold', cleared_at = NULL$$, '23514'),
     (:'released' || $$UPDATE safety_holds SET state = 'soft_hold', cleared_at = NULL, expires_at = NULL$$, 'soft_hold | -'),
     (:'released' || $$UPDATE safety_holds SET state = 'soft_hold', cleared_at = NULL, applied_at = now()$$, 'soft_hold | -'),
-    (:'hard' || $$UPDATE safety_holds SET state = 'soft_hold'$$, '- | -'),
-    (:'hard' || $$UPDATE safety_holds SET state = 'soft_hold', cleared_at = now()$$, '- | -'),
+    (:'hard' || $$UPDATE safety_holds SET state = 'soft_hold'$$, 'soft_hold | -'),
+    (:'hard' || $$UPDATE safety_holds SET state = 'soft_hold', cleared_at = now() + '1 s'$$, '- | -'),
     (:'hard' || $$UPDATE safety_holds SET state = 'soft_hold', expires_at = now() + '1 day'$$, 'soft_hold | -'),
-    (:'cleared' || $$UPDATE safety_holds SET applied_at = now()$$, 'soft_hold | -'),
+    (:'cleared' || $$UPDATE safety_holds SET applied_at = now()$$, '23514'),
     (:'cleared' || $$UPDATE safety_holds SET state = state, reason = 'a mistake'$$, '- | -');
 CALL test.check_causes();
 

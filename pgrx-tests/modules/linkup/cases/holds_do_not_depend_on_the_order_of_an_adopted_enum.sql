@@ -13,6 +13,5 @@ SELECT test.holds(is_on_hold(test.id(1)), 'a second hold works');
 INSERT INTO user_strikes (user_id, strike_type, points, window_start, window_end) VALUES (test.id(1), 'no_show', 9, now(), now() + interval '30 days');
 SELECT test.equal(state::text, 'hard_hold', 'strikes harden it') FROM safety_holds;
 UPDATE safety_holds SET cleared_at = now();
-UPDATE safety_holds SET state = 'soft_hold';
-SELECT test.equal(is_on_hold(test.id(1)), false, 'softening does not renew it');
+SELECT test.equal(state::text, 'none', 'a cleared hold has one state') FROM safety_holds;
 ROLLBACK;

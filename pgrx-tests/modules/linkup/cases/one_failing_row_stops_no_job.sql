@@ -4,7 +4,10 @@
 INSERT INTO linkups (id, initiator_user_id, region_id, brief, linkup_create_key, acceptance_window_ends_at)
 SELECT test.id(n), test.id(n), test.id(9), '{"activity_key": "tea"}', n, now() FROM generate_series(1, 2) n;
 INSERT INTO safety_holds (id, user_id, state, expires_at) SELECT test.id(n), test.id(n), 'soft_hold', now() FROM generate_series(1, 2) n;
-INSERT INTO stripe_events (id, stripe_event_id, event_type, payload) SELECT test.id(n), n, 'invoice.paid', '{}' FROM generate_series(1, 2) n;
+SELECT link_stripe_customer(test.id(6), 'cus_6');
+INSERT INTO stripe_events (id, stripe_event_id, event_type, payload)
+SELECT test.id(n), n, 'customer.subscription.deleted', '{"created": 1, "data": {"object": {"id": "sub_6", "customer": "cus_6"}}}'
+FROM generate_series(1, 2) n;
 INSERT INTO sms_outbound_jobs (id, to_e164, purpose, idempotency_key, body_ciphertext, created_at, available_at)
 SELECT test.id(n), '+12025550101', 'news', n, '\x01', now() - interval '91 days', now() - make_interval(days => CASE n WHEN 3 THEN 89 ELSE 91 END)
 FROM generate_series(1, 3) n;

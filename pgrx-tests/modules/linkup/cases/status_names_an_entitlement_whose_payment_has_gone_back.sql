@@ -34,7 +34,7 @@ INSERT INTO test.causes VALUES
     ($$CALL test.send(3, 'charge.refunded', '{"id": "ch_1", "customer": "cus_1", "refunded": true}')$$, 'Cancel'),
     ($$CALL test.send(3, 'charge.refunded', '{"id": "ch_1", "customer": "cus_1", "refunded": false}')$$, '-'),
     ($$CALL test.send(3, 'charge.refunded', '{"id": "ch_1", "customer": null, "refunded": true}')$$, '-'),
-    ($$CALL test.send(3, 'charge.dispute.created', '7')$$, '-');
+    ($$CALL test.send(3, 'charge.dispute.created', '7')$$, '22023');
 CALL test.check_causes();
 
 :paid :disputed

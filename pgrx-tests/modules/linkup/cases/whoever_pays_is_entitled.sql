@@ -22,7 +22,7 @@ INSERT INTO test.causes VALUES
     (:'gift' || :'pays' || 'SELECT entitle_subscribers()', '1gift | 1a'),
     (:'gift' || :'pays' || :'ends' || 'SELECT entitle_subscribers()', '1stripe | 1a'),
     (:'gift' || :'pays' || :'cancels' || :'ends' || 'SELECT entitle_subscribers()', '- | 1a'),
-    (:'gift' || :'pays' || :'ends' || 'UPDATE users SET deleted_at = now(); SELECT entitle_subscribers()', '- | 1a'),
+    (:'gift' || :'pays' || 'UPDATE users SET deleted_at = now(); ' || :'ends' || 'SELECT entitle_subscribers()', '- | 1a'),
     (:'gift' || :'ends' || 'SELECT delete_user(test.id(1)); ' || :'pays' || 'SELECT entitle_subscribers()', '- | 1a'),
     (:'pays' || 'SELECT delete_user(test.id(1)); ' || :'pays', '- | 1a'),
     (:'import' || :'abandons', '1stripe | 1year'),

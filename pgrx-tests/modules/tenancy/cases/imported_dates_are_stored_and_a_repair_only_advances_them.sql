@@ -10,7 +10,8 @@ INSERT INTO activities (id, type) VALUES (test.id(1), 'login') ON CONFLICT (id) 
 UPDATE activities SET created_at = '2025-03-01 12:00:00.123';
 SELECT test.equal(created_at, '2025-03-01 12:00:00.123456') FROM activities;
 SELECT test.fails($$INSERT INTO activities (type, created_at) VALUES ('login', 'infinity')$$, '23514');
-INSERT INTO customers (id, name, status, last_purchase_date) VALUES (test.id(1), 'Bo', 'active', '2030-01-01');
+INSERT INTO customers (id, name, status) VALUES (test.id(1), 'Bo', 'active');
+UPDATE customers SET last_purchase_date = '2030-01-01';
 
 SELECT test.be('service_role');
 INSERT INTO customers (id, organization_id, name, status, last_purchase_date, total_revenue)
