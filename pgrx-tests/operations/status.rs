@@ -128,7 +128,8 @@ mod tests {
         be(As::Owner);
         run("SELECT community_core.install_module('linkup', 'waiting')");
         run("INSERT INTO waiting.stripe_events (stripe_event_id, event_type, payload, received_at, processing_error) VALUES
-                 ('one', 'x', '{}', now() - interval '20 minutes', NULL), ('two', 'x', '{}', now() - interval '2 days', 'broken')");
+                 ('one', 'customer.subscription.updated', '{}', now() - interval '20 minutes', NULL),
+                 ('two', 'customer.subscription.updated', '{}', now() - interval '2 days', 'broken')");
         let queue = || row("queue", "waiting.stripe_events");
         assert!(
             queue().starts_with("error 2: 2 wait, the oldest for 172800 seconds; 1 were given up")

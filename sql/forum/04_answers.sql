@@ -25,7 +25,7 @@ CREATE POLICY community_post_likes_select_member ON community_post_likes
 -- A deleted account reads no post, so a like need not look the account up again with caller_id.
 CREATE POLICY community_post_likes_insert_own ON community_post_likes
     FOR INSERT TO authenticated
-    WITH CHECK ((user_id = (SELECT auth.uid()) AND NOT community_core.is_anonymous_guest()
+    WITH CHECK ((user_id = (SELECT auth.uid()) AND NOT (SELECT community_core.is_anonymous_guest())
                  OR community_core.refuse_other_person(tableoid, 'user_id'))
                 AND (EXISTS (SELECT FROM community_posts p
                              WHERE p.id = post_id AND p.deleted_at IS NULL)
@@ -81,7 +81,7 @@ CREATE POLICY community_post_replies_select_member ON community_post_replies
 -- A deleted account reads no post, so a reply need not look the account up again with caller_id.
 CREATE POLICY community_post_replies_insert_own ON community_post_replies
     FOR INSERT TO authenticated
-    WITH CHECK ((author_id = (SELECT auth.uid()) AND NOT community_core.is_anonymous_guest()
+    WITH CHECK ((author_id = (SELECT auth.uid()) AND NOT (SELECT community_core.is_anonymous_guest())
                  OR community_core.refuse_other_person(tableoid, 'author_id'))
                 AND (EXISTS (SELECT FROM community_posts p
                              WHERE p.id = post_id AND p.deleted_at IS NULL)

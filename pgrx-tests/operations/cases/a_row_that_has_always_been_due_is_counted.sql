@@ -1,5 +1,5 @@
 -- modules: linkup
-INSERT INTO linkup.stripe_events (stripe_event_id, event_type, payload, received_at) VALUES ('evt_1', 'invoice.paid', '{}', '-infinity');
+INSERT INTO linkup.stripe_events (stripe_event_id, event_type, payload, received_at) VALUES ('evt_1', 'customer.subscription.updated', '{}', '-infinity');
 CREATE TABLE visits (id int PRIMARY KEY, at timestamptz);
 INSERT INTO visits VALUES (1, '-infinity');
 SELECT community_core.create_retention_policy('visits', 'at', '1 day', 'delete');
