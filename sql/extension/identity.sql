@@ -105,3 +105,6 @@ $$;
 
 COMMENT ON FUNCTION is_living_account(uuid) IS
 'Internal. Returns true for an account in `auth.users`, false if it is soft-deleted, and NULL if there is none. The caller needs SELECT on that table. For the modules.';
+
+COMMENT ON FUNCTION is_living_caller() IS
+'Internal. Returns true only if the claim `sub` is a living account that is no anonymous guest. It can be false for such an account, so a policy uses it only to skip a slower check.';

@@ -5,6 +5,7 @@
 
 use crate::pg::query::Snapshot;
 use crate::pg::{account, catalog, claims, owner_rights};
+use crate::settings;
 use pgrx::prelude::*;
 use pgrx::{JsonB, Uuid};
 use serde_json::Value;
@@ -41,6 +42,12 @@ fn is_living_account(account_id: Uuid) -> Option<bool> {
     account::is_living(account_id)
 }
 
+#[pg_extern(stable, parallel_safe)]
+fn is_living_caller() -> bool {
+    let _snapshot = Snapshot::Active.enter();
+    !settings::is_anonymous_guest() && account::is_caller_living()
+}
+
 #[pg_extern(stable, parallel_restricted)]
 fn is_service() -> bool {
     let registry = catalog::find_named(c"community_state", c"module");
@@ -56,6 +63,7 @@ extension_sql_file!(
         request_claims,
         request_user,
         is_living_account,
+        is_living_caller,
         is_service,
         clean_value,
         signup_name,

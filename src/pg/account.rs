@@ -4,7 +4,7 @@
 //! Like the check of a foreign key, the scan is not subject to row-level security. So a policy on
 //! `auth.users` neither hides a soft deletion from the modules, nor locks their members out.
 
-use crate::pg::{catalog, query};
+use crate::pg::{catalog, claims, query};
 use pgrx::Uuid;
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
 
@@ -17,12 +17,19 @@ FROM (SELECT NULL AS deleted_at) AS fallback";
 
 /// Returns false for a soft-deleted account, and `None` if the active snapshot shows no such row.
 pub fn is_living(id: Uuid) -> Option<bool> {
-    let Some(accounts) = Accounts::open() else {
+    match Accounts::open(catalog::may_select) {
+        Some(accounts) => accounts.is_living(id),
         // SQL reads a partitioned table, and reports a missing table or privilege. An account that
         // row-level security hides from this query counts as missing.
-        return query::value(IS_LIVING, &[id.into()]);
-    };
-    accounts.is_living(id)
+        None => query::value(IS_LIVING, &[id.into()]),
+    }
+}
+
+/// Checks whether the claim `sub` is the id of a living account. This needs no privilege, because
+/// it tells callers only about themselves. Returns false if the table cannot be scanned directly.
+pub fn is_caller_living() -> bool {
+    let look_up = |id| Accounts::open(|_| true)?.is_living(id);
+    claims::user().and_then(look_up) == Some(true)
 }
 
 /// The open table `auth.users`. It is a heap whose primary key is the uuid column `id`.
@@ -32,8 +39,8 @@ struct Accounts {
 }
 
 impl Accounts {
-    /// Returns `None` if the table cannot be scanned directly, or the current user may not read it.
-    fn open() -> Option<Accounts> {
+    /// Returns `None` if the table cannot be scanned directly, or `may_read` refuses it.
+    fn open(may_read: fn(Oid) -> bool) -> Option<Accounts> {
         // Citus keeps the rows of its tables in shards, which only its planner finds.
         if catalog::find_named(c"pg_catalog", c"pg_dist_partition").is_some() {
             return None;
@@ -50,7 +57,7 @@ impl Accounts {
             if (*table.rd_rel).relkind as u8 == pg_sys::RELKIND_RELATION
                 && (*table.rd_rel).relam == pg_sys::HEAP_TABLE_AM_OID
                 && is_uuid_key(table.rd_pkindex, id_column)
-                && catalog::may_select(oid)
+                && may_read(oid)
                 && pg_sys::ActiveSnapshotSet()
             {
                 return Some(Accounts { table, id_column });

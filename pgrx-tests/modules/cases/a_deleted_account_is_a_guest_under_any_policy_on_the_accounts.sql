@@ -46,10 +46,10 @@ SELECT test.equal(access, '11111111111 00000000000 00000000000 00000000000') FRO
 ALTER TABLE auth.users ENABLE ROW LEVEL SECURITY;
 SELECT test.equal(access, '11111111111 00000000000 00000000000 00000000000', 'under row-level security') FROM test.everybody;
 
--- With these grants, the lookup runs as SQL, and cannot tell who lives.
+-- With these grants, the lookup runs as SQL, and cannot tell who lives. The forum's posts need no grant.
 REVOKE SELECT ON auth.users FROM :"owner";
 GRANT SELECT (id, deleted_at) ON auth.users TO :"owner";
-SELECT test.equal(access, '00000000000 00000000000 00000000000 00000000000', 'with hidden rows') FROM test.everybody;
+SELECT test.equal(access, '10000000000 00000000000 00000000000 00000000000', 'with hidden rows') FROM test.everybody;
 ALTER TABLE auth.users DISABLE ROW LEVEL SECURITY;
 SELECT test.equal(access, '11111111111 00000000000 00000000000 00000000000', 'with grants on columns') FROM test.everybody;
 REVOKE SELECT (id, deleted_at) ON auth.users FROM :"owner";

@@ -224,6 +224,8 @@ mod tests {
     fn a_suggested_connection_needs_the_consent_of_both_where_introductions_are_a_gate() {
         let (a, b) = (person(), person());
         let suggested = format!("SELECT founders.request_connection('{b}', 'fred_suggestion')");
+        assert_eq!(outcome(As::Person(&a), &suggested), "42501");
+        gates("none");
         assert_eq!(outcome(As::Person(&a), &suggested), "1");
         gates("investor_intros");
         assert_eq!(outcome(As::Person(&a), &suggested), "42501");

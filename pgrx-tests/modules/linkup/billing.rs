@@ -263,7 +263,7 @@ mod tests {
             r#"{}"#,
             r#"{"created": "soon", "data": {"object": {"status": "active", "id": "sub_1", "customer": "cus_1"}}}"#,
             r#"{"created": 1e300, "data": {"object": {"status": "active", "id": "sub_1", "customer": "cus_1"}}}"#,
-            r#"[]"#,
+            r#"{"data": {"object": {}}}"#,
         ]
         .iter()
         .enumerate()

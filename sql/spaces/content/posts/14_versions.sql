@@ -70,7 +70,7 @@ BEGIN
     INSERT INTO @schema@.post_versions (id, post_id, version_number, content, metadata, created_by)
     VALUES (community_core.uuid_v7(), NEW.id, 1 + coalesce(previous, 0), NEW.content,
             jsonb_build_object('title', NEW.title, 'body', NEW.body, 'template_id', NEW.template_id), editor)
-    ON CONFLICT DO NOTHING;
+    ON CONFLICT (post_id, version_number) DO NOTHING;
     RETURN NULL;
 END;
 $$;
