@@ -25,11 +25,12 @@ COMMENT ON TABLE customers IS
 COMMENT ON COLUMN customers.total_revenue IS
     'The sum of its revenue. Maintained by the counter engine.';
 COMMENT ON COLUMN customers.last_purchase_date IS
-    'The date of the customer''s latest revenue with a positive amount, at midnight UTC. Maintained by the counter engine. The service role can import a date in an INSERT, which only a later sale replaces.';
+    'The date of the customer''s latest revenue with a positive amount, at midnight UTC. Maintained by the counter engine. An admin or the service role can import a date in an INSERT, which only a later sale replaces.';
 COMMENT ON COLUMN customers.deleted_at IS
     'The time of the soft deletion, or NULL. Only admins see a deleted customer. Written by admins, or by delete_customer and restore_customer.';
 SELECT community_core.create_value_rules('customers',
-    '{"name": "name", "email": "email", "company": "name", "industry": "name", "deleted_at": "finite"}');
+    '{"name": "name", "email": "email", "company": "name", "industry": "name", "deleted_at": "finite",
+      "last_purchase_date": "finite", "created_at": "finite"}');
 CREATE INDEX idx_customers_org_id ON customers (organization_id, created_at DESC);
 CREATE INDEX idx_customers_status ON customers (organization_id, status) WHERE deleted_at IS NULL;
 
@@ -52,9 +53,10 @@ CREATE POLICY customers_update_admins ON customers
     WITH CHECK (organization_id = (SELECT administered_organization_id()));
 CREATE POLICY customers_delete_admins ON customers
     FOR DELETE TO authenticated USING (organization_id = (SELECT administered_organization_id()));
+-- 05_sale_dates.sql protects created_at and last_purchase_date.
 SELECT community_core.protect_columns('customers',
     maintained => '{total_revenue, updated_at}',
-    immutable => '{organization_id}', server => '{last_purchase_date, created_at}');
+    immutable => '{organization_id}');
 
 CREATE OR REPLACE FUNCTION delete_customer(customer_id uuid) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
