@@ -12,7 +12,8 @@ COMMENT ON FUNCTION count_quota() IS
 COMMENT ON FUNCTION create_value_rules(regclass, jsonb, jsonb, text) IS
 $$Declares how the columns of a table are validated and normalized.
 
-Calling it again replaces the declaration. On a module's table, the module's rules and quota remain. If a column is dropped or
+A further call adds to the declaration. The columns, checks and quota that it omits keep their rules, and a notice names them.
+To end a rule, call `drop_value_rules`. On a module's table, the module's rules and quota remain. If a column is dropped or
 renamed, a later column with its name gets its rule.
 
 Arguments:

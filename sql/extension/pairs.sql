@@ -18,12 +18,12 @@ $$;
 COMMENT ON FUNCTION create_canonical_pair(regclass, text, text) IS
 $$Stores each pair of a table in one order: a trigger turns (b, a) into (a, b), and a CHECK enforces a < b.
 
-It swaps the ids of existing rows where necessary, and warns that their direction is lost. It also warns about a missing
-unique key, and about a column whose name may refer to one side of the pair.
+It changes no existing row. It warns about a missing unique key, and about a column whose name may refer to one side of
+the pair. It ignores the names of the columns in the table's option `accepted`, which can be set before this call.
 
 It sets both columns NOT NULL, unless the column's
 foreign key is ON DELETE SET NULL or SET DEFAULT, or is deferrable without an action. If existing rows cause an error, its
-hint contains a query that lists them. Calling it again repairs the trigger and the constraint.
+hint contains a statement that lists or swaps them. Calling it again repairs the trigger and the constraint.
 
 Arguments:
 - table: An ordinary or partitioned table owned by the caller.
@@ -38,10 +38,8 @@ Errors:
 - 42804: The columns have different types.
 - 42883: The type is not sortable.
 - 42P16: The table has a column for each side, such as `user1_note` and `user2_note`, or the ids reference different tables.
-  Or it looks like a symmetrical many-to-many table of Django, and has no CHECK on both ids. Or the ids have roles such as
-  `blocker_id`, and no valid CHECK orders them.
-- 55000: Swapping existing rows would repeat a pair, or the table has a column that may depend on their direction: any
-  except times and keys. Or an inheritance child is no canonical pair.
+  Or the ids have roles such as `blocker_id` or `from_id`, and no valid CHECK orders them.
+- 55000: An existing row has the larger id first, or an inheritance child is no canonical pair.
 
 Example:
 SELECT community_core.create_canonical_pair('friendships', 'a', 'b');
@@ -52,13 +50,16 @@ COMMENT ON FUNCTION create_mutual_choice(regclass, text[], text, text, text, reg
 $$Inserts a match exactly when two people have said yes to each other in the same scope.
 
 The transaction that stores the second yes inserts the match. Until then, a yes can be withdrawn. The extension never
-deletes a match. If you delete one while both yeses stand, both people must withdraw and say yes again to renew it.
-Choices that already exist are included. Each pair in which somebody says yes has a row in the internal
+deletes a match. If one person withdraws in the transaction that deletes a match, that person can renew it alone.
+Otherwise each yes that stood must be withdrawn and given again.
+
+Choices that already exist are matched only if `matches` is empty. Otherwise two yeses without a match count as an ended
+match, and a warning shows how to match them. Each pair in which somebody says yes has a row in the internal
 table `<choices>_mutual` (the side table), which only the owner can read.
 
 Calling it again repairs the triggers, including after a rename. Like a migration that rewrites the choices, it also
 creates the matches that the side table has not recorded, for example after a bulk load that bypassed the triggers.
-Deleted matches do not return, unless the side table is lost or the ids have changed. The call never moves the side table.
+Deleted matches do not return, unless `matches` is empty and the side table is lost or the ids have changed. The call never moves the side table.
 To move it to another schema, call `drop_mutual_choice` first.
 
 If the side table is in the same schema as the choices, PostgreSQL refuses to drop it separately. A dump does not preserve

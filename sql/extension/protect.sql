@@ -3,11 +3,13 @@
 COMMENT ON FUNCTION protect_columns(regclass, text[], text[], text[], text[], jsonb) IS
 $$Makes columns read-only for clients, while still allowing clients such as ORMs to send whole rows.
 
-Calling it again replaces the lists, and a call without lists removes the protection. Roles with the owner's privileges,
+A further call adds to the lists: a column that it names gets only its new protection, and a notice names the other columns,
+which keep theirs. A call without lists removes the protection. Roles with the owner's privileges,
 superusers included, can write every column, and so can the table's triggers. On a module's table, the module's lists remain.
 
 A client's UPDATE that changes a primary key of one column fails, unless `maintained` or `server` lists it. An upsert by another
 unique key can send a new value, which is ignored. An upsert on a `maintained` or `server` key finds its row, if the client can read it.
+If there is no such row, an upsert that sends the key and cannot conflict on another one fails with 42501.
 It fails with 23505 if a trigger of yours ends that conflict, because the client's key would then be stored.
 A generated column may be listed; PostgreSQL itself keeps clients from writing it.
 
@@ -57,4 +59,4 @@ SELECT community_core.unprotect_columns('posts');
 $$;
 
 COMMENT ON FUNCTION protect_row() IS
-'Row trigger of protect_columns. Errors: 42501 for a column that cannot be changed, 23505 for a new row with a client''s protected key, 23514 for a new row that does not start at a default.';
+'Row trigger of protect_columns. Errors: 42501 for a column that cannot be changed or an upsert on an unknown protected key, 23505 for a new row with a client''s protected key, 23514 for a new row that does not start at a default.';

@@ -100,12 +100,13 @@ COMMENT ON FUNCTION create_retention_policy(regclass, text, interval, text, json
 $$Creates a policy that deletes, clears, anonymizes or summarizes rows after a retention period.
 
 Calling it again changes the policy. To change its condition or its columns, pass its `name`. A new policy also erases the
-expired values from the table's audit log, unless the table has the option `erase_log`.
+expired values from the table's audit log, unless the table has the option `erase_log`. If that log records whole rows,
+a policy that clears or anonymizes columns erases nothing without the option.
 
 Arguments:
 - target: An ordinary or partitioned table owned by the caller that is not an audit log.
 - age_column: A column of type timestamptz, timestamp (read as UTC) or date. Rows in which it is NULL never expire.
-- keep: The retention period. Without days or months, it must be a whole number of minutes, and at least ten.
+- keep: The retention period. It must be at least an hour, and a whole number of minutes if it is under a day.
 - action: `delete`, `null`, `anonymize` or `summarize`.
 - columns: For `null`, a list of columns. For `anonymize`, an object that maps columns to SQL expressions. For `summarize`,
   an object that maps columns of `summary` to SQL expressions: count, sum, min and max are accumulated, and the others are

@@ -7,6 +7,7 @@
 //!
 //! To cover another way, add a variant to [`Bypass`], and detect it in [`Bypass::all_of`].
 
+use super::call::CallKind;
 use super::cause::{BypassedTriggers, Cause};
 use super::feature::{Engine, FeatureSpec};
 use super::problem::ProblemCollector;
@@ -19,7 +20,6 @@ use crate::pg::catalog::{self, quote_ident, scan, triggers};
 use crate::pg::query::{self, Snapshot};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::{Oid, panic::ErrorReport};
-use serde::de::DeserializeOwned;
 
 const SUBSCRIPTIONS: &str = "
 SELECT DISTINCT s.oid, s.subname::text FROM pg_subscription_rel r JOIN pg_subscription s ON s.oid = r.srsubid
@@ -116,10 +116,10 @@ fn was_created_here(part: &Attachment, subscription: &Subscription) -> bool {
 
 /// Refuses a new feature with row triggers if an inheritance child lacks it. Even an UPDATE of the
 /// table itself fires only the child's row triggers for the child's rows.
-pub fn refuse_children<K: FeatureSpec + DeserializeOwned>(table: Oid) {
+pub fn refuse_children<K: FeatureSpec>(call: CallKind, table: Oid) {
     // A child is usually newer than its parent, and must get the feature before it.
     if let Some(refusal) = children_without::<K>(table).next_back()
-        && store::is_new::<K>(table)
+        && call.is_first()
     {
         error::raise(refusal);
     }

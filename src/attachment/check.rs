@@ -5,11 +5,12 @@
 //! argument of its triggers. All rollups of a child table share one attachment, and each is a
 //! *part* of it. Other features have a single part.
 
+use super::call::CallKind;
 use super::cause::{self, Cause};
 use super::feature::{Engine, FeatureSpec};
 use super::names::{NameHistory, NameResolver};
 use super::problem::{Problem, ProblemCollector, ProblemLevel};
-use super::store::{self, Attachment};
+use super::store::Attachment;
 use super::table::Table;
 use super::{bypass, trigger};
 use crate::error;
@@ -18,12 +19,18 @@ use crate::pg::catalog::lookup::{self, RelationName};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::{Oid, panic::ErrorReport};
 use serde::de::DeserializeOwned;
+use std::collections::BTreeSet;
 
 /// Raises the first error that keeps `spec` from working on the table, and warns of lesser
 /// problems.
 pub fn require_valid<K: FeatureSpec + DeserializeOwned>(table: Oid, spec: &K) {
+    require_valid_in(CallKind::of::<K>(table, |_| true), table, spec);
+}
+
+/// Like [`require_valid`], for a create call that already knows its kind.
+pub fn require_valid_in<K: FeatureSpec>(call: CallKind, table: Oid, spec: &K) {
     require_that(table, |check| {
-        check.is_repair = !store::is_new::<K>(table);
+        check.call = call;
         collect_problems(check, K::engine(), spec, true)
     });
     bypass::warn(K::engine(), &Table::existing(table));
@@ -47,6 +54,18 @@ pub fn require_that(table: Oid, find: impl FnOnce(&mut ProblemCollector)) {
     }
     for cause in warnings {
         error::attachment::lesser_problem(&cause.to_string()).report(PgLogLevel::WARNING);
+    }
+}
+
+/// Sends a notice with the columns and constraints whose rules a repeated call has kept, although
+/// it does not name them.
+pub fn report_kept(table: Oid, spec: &dyn FeatureSpec, kept: BTreeSet<&String>) {
+    if !kept.is_empty() {
+        let table = Table::existing(table);
+        let detach_call = spec.detach_call(&table);
+        let kept = kept.into_iter().cloned().collect::<Vec<_>>().join(", ");
+        error::attachment::kept_rules(&table.name.to_string(), &kept, &detach_call)
+            .report(PgLogLevel::NOTICE);
     }
 }
 
@@ -120,7 +139,7 @@ fn new_collector(
         without_index,
         wants_warnings,
         is_creating: false,
-        is_repair: false,
+        call: CallKind::New,
         problems: Vec::new(),
     }
 }

@@ -5,9 +5,9 @@
 //! An attachment is defined only by its triggers. Their single [`argument`] is a JSON string, whose
 //! type implements [`feature::FeatureSpec`]. Through that trait a feature describes itself once:
 //! the triggers that it needs, the [`names`] of its tables and columns, and the [`problem`]s that
-//! keep it from working. A typical create call acquires its [`locks`], has [`check`] validate the
-//! description, and has the [`store`] create the triggers. Migrations and `status()` repeat that
-//! validation.
+//! keep it from working. A typical create call acquires its [`locks`], finds out which kind of
+//! [`call`] it is, has [`check`] validate the description, and has the [`store`] create the
+//! triggers. Migrations and `status()` repeat that validation.
 //!
 //! Triggers can be dropped or bypassed. So [`stored_rules`] keeps a copy of each definition, from
 //! which [`lost_rules`] finds the features that a table has lost. [`bypass`] finds the writes that
@@ -16,6 +16,7 @@
 
 pub mod argument;
 pub mod bypass;
+pub mod call;
 pub mod cause;
 pub mod check;
 pub mod content_types;

@@ -6,10 +6,11 @@
 //! repeats the module's part under the key `module`. The installer compares that part with its
 //! definition, because the lists alone do not show a column that a new release no longer protects.
 
+use super::call::CallKind;
 use super::feature::FeatureSpec;
+use super::store;
 use super::table::Table;
 use super::trigger_text::TriggerText;
-use super::{module_script, store};
 use crate::state::module_tables;
 use pgrx::pg_sys::Oid;
 use serde::Serialize;
@@ -26,30 +27,52 @@ pub fn recorded<K: FeatureSpec + DeserializeOwned>(table: Oid) -> Option<K> {
         .find_map(|definition| TriggerText::parse(definition)?.spec())
 }
 
-/// Returns the argument to store for a create call. The owner's call keeps the module's part, and
-/// the module's call keeps the owner's. `K` needs a field `module`.
-pub fn complete<K>(table: Oid, given: K) -> K
+/// Returns what the owner's earlier calls have defined for feature `K`, even if its triggers are
+/// lost. `K` must have a default for each field.
+pub fn owners_part<K>(table: Oid) -> K
 where
     K: FeatureSpec + Clone + Default + Serialize + DeserializeOwned,
 {
-    let is_module = module_script::is_running();
-    if !is_module && module_tables::installed_module(&Table::existing(table).name).is_none() {
-        return given;
-    }
+    let stored = store::definitions::<K>(table).into_iter().next();
+    let own = stored.map(|stored| without_module(table, &stored).0);
+    own.and_then(|own| serde_json::from_value(own).ok())
+        .unwrap_or_default()
+}
 
-    let former = || json!(recorded::<K>(table).unwrap_or_default());
-    let (base, own, own_prevails) = if is_module {
+/// Returns the owner's additions in `stored`, and whether it has the key `module`. Without the key,
+/// the owner's call may have replaced the module's in a release before 0.14.0.
+fn without_module<K>(table: Oid, stored: &K) -> (Value, bool)
+where
+    K: FeatureSpec + Default + Serialize + DeserializeOwned,
+{
+    let mut own = json!(stored);
+    let base = own.as_object_mut().and_then(|all| all.shift_remove(BASE));
+    let has_base = base.is_some();
+    subtract(
+        &mut own,
+        &base.unwrap_or_else(|| json!(recorded::<K>(table).unwrap_or_default())),
+    );
+    (own, has_base)
+}
+
+/// Returns the argument to store if `given` is the caller's whole part. The owner's call keeps the
+/// module's part, and the module's call keeps the owner's. `K` needs a field `module`.
+pub fn complete<K>(call: CallKind, table: Oid, given: K) -> K
+where
+    K: FeatureSpec + Clone + Default + Serialize + DeserializeOwned,
+{
+    let (base, (own, own_prevails)) = if call == CallKind::Module {
         let Some(stored) = store::read::<K>(table) else {
             return given;
         };
-        // Without the key, the owner's call has replaced the module's in a release before 0.14.0.
-        let mut own = json!(stored);
-        let stored_base = own.as_object_mut().and_then(|all| all.shift_remove(BASE));
-        let own_prevails = stored_base.is_some();
-        subtract(&mut own, &stored_base.unwrap_or_else(former));
-        (json!(given), own, own_prevails)
+        (json!(given), without_module(table, &stored))
+    } else if module_tables::installed_module(&Table::existing(table).name).is_some() {
+        (
+            json!(recorded::<K>(table).unwrap_or_default()),
+            (json!(given), true),
+        )
     } else {
-        (former(), json!(given), true)
+        return given;
     };
 
     let mut all = base.clone();

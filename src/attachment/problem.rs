@@ -4,6 +4,7 @@
 //! The checks run in a create call such as `create_rollup()`, at the commit of a migration, and in
 //! `status()`. A problem's [`ProblemLevel`] decides whether the first two fail.
 
+use super::call::CallKind;
 use super::cause::{Cause, TriggerName};
 use super::table::{Table, TableColumn};
 use super::trigger;
@@ -59,8 +60,8 @@ pub struct ProblemCollector<'a> {
     /// True in a create call, which also warns of risks that `status()` omits, such as an
     /// application's trigger that only might depend on the search path.
     pub is_creating: bool,
-    /// True in a create call of a module, or for a table that has the feature or has lost its triggers.
-    pub is_repair: bool,
+    /// Outside a create call, this is [`CallKind::New`], so that nothing is tolerated.
+    pub call: CallKind,
     pub problems: Vec<Problem>,
 }
 
@@ -90,12 +91,19 @@ impl ProblemCollector<'_> {
 
     /// Like [`ProblemCollector::refuse`], but a create call that only repairs a stored feature
     /// warns. `status()` reports the error's hint too, because the feature's own call cannot help.
-    pub fn refuse_unless_stored(&mut self, error: ErrorReport, is_stored: bool) {
+    pub fn refuse_unless_repair(&mut self, error: ErrorReport) {
+        self.refuse_unless(
+            error,
+            matches!(self.call, CallKind::Module | CallKind::Repeated),
+        );
+    }
+
+    fn refuse_unless(&mut self, error: ErrorReport, is_tolerated: bool) {
         let cause = Cause::NeedsRedesign {
             sentence: error.message().to_owned(),
             advice: error.hint().unwrap_or_default().to_owned(),
         };
-        if self.is_creating && is_stored {
+        if is_tolerated {
             self.add(cause, ProblemLevel::Warns);
         } else {
             self.add(cause, ProblemLevel::Refuses(Box::new(error)));
@@ -106,7 +114,7 @@ impl ProblemCollector<'_> {
         let refusal = comparison.refusal();
         let hint = refusal.hint().unwrap_or_default();
         let hint = format!("Repeat the create call with another expression. {hint}");
-        self.refuse_unless_stored(refusal.set_hint(hint), false);
+        self.refuse_unless(refusal.set_hint(hint), false);
     }
 
     pub fn add_message(&mut self, text: String, level: ProblemLevel) {
@@ -206,7 +214,7 @@ impl ProblemCollector<'_> {
             let default = if is_time { "now()" } else { "<value>" };
             let quoted = quote_ident(&column.name);
             let refusal = errors::required_column(&column.name, &column.table, &quoted, default);
-            self.refuse_unless_stored(refusal, self.is_repair);
+            self.refuse_unless(refusal, !self.call.is_first());
         }
     }
 

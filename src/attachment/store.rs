@@ -123,12 +123,13 @@ pub fn has<K: FeatureSpec>(table: Oid) -> bool {
     !attachments::<K>(table).is_empty()
 }
 
-/// Returns false if a create call only changes or repairs feature `K`, whose triggers may be lost,
-/// or if it is a module's call.
-pub fn is_new<K: FeatureSpec + serde::de::DeserializeOwned>(table: Oid) -> bool {
-    !super::module_script::is_running()
-        && !has::<K>(table)
-        && stored_rules::definitions::<K>(&Table::existing(table).name).is_empty()
+/// Returns the table's present definitions of feature `K`, and then those that
+/// `community_state.rule` has under its name, whose triggers may be lost.
+pub fn definitions<K: FeatureSpec + Clone + serde::de::DeserializeOwned>(table: Oid) -> Vec<K> {
+    let present = attachments::<K>(table);
+    let present = present.iter().filter_map(|one| one.typed().cloned());
+    let stored = stored_rules::definitions(&Table::existing(table).name);
+    present.chain(stored).collect()
 }
 
 /// Returns all attachments of feature `K` in the database, without the copies on partitions.

@@ -18,7 +18,7 @@ use super::feature::{DerivedData, Engine, FeatureSpec};
 use super::module_script;
 use super::table::Table;
 use crate::pg::catalog::lookup::RelationName;
-use crate::pg::query::{self, Snapshot};
+use crate::pg::query::{self, Record, Snapshot};
 use crate::state;
 use pgrx::Uuid;
 use pgrx::datum::DatumWithOid;
@@ -55,12 +55,8 @@ SELECT id, kind, name, table_name, partner, other_names, other_partners, trigger
 FROM community_state.rule ORDER BY table_name, name, partner";
 
 const DEFINITIONS: &str = "
-SELECT argument FROM community_state.rule
+SELECT argument, trigger_name FROM community_state.rule
 WHERE kind = $1 AND (table_name = $2 OR other_names || other_partners <> '{}' AND $2 = ANY (other_names))
-ORDER BY table_name <> $2";
-
-const DEFINITIONS_NAMED: &str = "
-SELECT argument FROM community_state.rule WHERE kind = $1 AND name = $3 AND (table_name = $2 OR $2 = ANY (other_names))
 ORDER BY table_name <> $2";
 
 const UPSERT: &str = "
@@ -296,29 +292,14 @@ pub fn all() -> Vec<StoredRule> {
 /// this name, and then those whose table had it before a rename.
 pub fn definitions<K: FeatureSpec + DeserializeOwned>(table: &RelationName) -> Vec<K> {
     let arguments = [kind_of(K::engine()).into(), table.to_string().into()];
-    parse_definitions(DEFINITIONS, &arguments)
-}
-
-/// Returns those of [`definitions`] whose rule has this name.
-pub fn definitions_named<K: FeatureSpec + DeserializeOwned>(
-    table: &RelationName,
-    name: &str,
-) -> Vec<K> {
-    let kind = kind_of(K::engine());
-    parse_definitions(
-        DEFINITIONS_NAMED,
-        &[kind.into(), table.to_string().into(), name.into()],
-    )
-}
-
-fn parse_definitions<K: DeserializeOwned>(sql: &'static str, arguments: &[DatumWithOid]) -> Vec<K> {
-    let texts = state::as_owner_of(TABLE, || {
-        Snapshot::Latest.run(|| query::values::<String>(sql, arguments))
-    });
-    let texts = texts.into_iter().flatten();
-    texts
-        .filter_map(|text| serde_json::from_str(&text).ok())
-        .collect()
+    let parse = |row: &Record| {
+        let mut spec: K = serde_json::from_str(&row.required::<String>(1)).ok()?;
+        spec.read_trigger_name(&row.required::<String>(2));
+        Some(spec)
+    };
+    let read = || Snapshot::Latest.run(|| query::rows(DEFINITIONS, &arguments, parse));
+    let all = state::as_owner_of(TABLE, read).unwrap_or_default();
+    all.into_iter().flatten().collect()
 }
 
 /// Writes with the latest snapshot, even under REPEATABLE READ, because the rows must agree with

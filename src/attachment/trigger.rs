@@ -1,8 +1,10 @@
 //! Reads the extension's triggers from the latest catalog, and defines new ones. Reading takes no
 //! lock.
 
+use crate::pg::catalog::alter::{self, TriggerCopy};
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{quote_ident, quote_literal};
+use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::query;
 use pgrx::pg_sys::Oid;
 
@@ -137,6 +139,22 @@ impl TriggerDefinition {
             function = self.function,
             argument = quote_literal(argument),
         ));
+    }
+}
+
+/// Copies the table's trigger `model` under `name`, unless that exists or `is_needed` is false. The
+/// current user needs no privilege, because this follows another role's DDL.
+pub fn add_copy(table: Oid, model: &str, name: &str, is_needed: fn(Oid) -> bool) {
+    let own = on(&[table]);
+    if let Some(model) = own
+        .iter()
+        .find(|one| one.name == model && !one.is_inherited)
+        && own.iter().all(|one| one.name != name)
+        && is_needed(table)
+    {
+        with_settings(&[SAFE_SEARCH_PATH], || {
+            alter::copy_trigger(model.oid, table, TriggerCopy::Named(name))
+        });
     }
 }
 

@@ -75,8 +75,8 @@ fn after_ddl(call: pg_sys::FunctionCallInfo) {
         return migration::end_create_view(&event);
     }
 
-    if let Some((table, name)) = trigger_command::named_trigger(&event) {
-        return engines::protect::order::follow_named_trigger(table, &name);
+    if let Some(table) = trigger_command::table_of_named_trigger(&event) {
+        return engines::follow_named_trigger(table);
     }
 
     if event.may_change_a_type() {

@@ -3,6 +3,7 @@
 use crate::attachment::options::{OptionDefinition, is_last, store_without_hook, stored};
 use crate::engines;
 use crate::engines::audit::log;
+use crate::engines::pair::sides;
 use crate::error::{self, attachment as errors, required};
 use crate::installer::adopted::{self, MODULE_ACCESS};
 use crate::pg::arguments::Regclass;
@@ -57,7 +58,12 @@ fn lock_and_set(relation: &Regclass, name: &str, value: Option<&str>) {
     };
     lock_all(&[(relation.oid(), mode as LOCKMODE)]);
 
-    let options = options_of(relation.oid());
+    let mut options = options_of(relation.oid());
+    if name == sides::ACCEPTED.name
+        && value.is_some_and(|list| sides::can_accept(relation.oid(), list))
+    {
+        options.push(&sides::ACCEPTED);
+    }
     let Some(option) = options.iter().find(|option| option.name == name) else {
         let is_of_logs = log::options::OPTIONS
             .iter()

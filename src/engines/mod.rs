@@ -102,6 +102,18 @@ pub fn apply_waiting_writes() {
     rollup::write::levels::flush_all();
 }
 
+/// Runs after CREATE TRIGGER and ALTER TRIGGER … RENAME, and adds the triggers that must fire before
+/// or after the application's. A dump has those triggers itself.
+pub fn follow_named_trigger(table: pg_sys::Oid) {
+    if !crate::settings::follows_ddl() || crate::pg::writer::has_settings_of_dump() {
+        return;
+    }
+    for table in [vec![table], catalog::lookup::ancestors(table)].concat() {
+        protect::order::add_needed_triggers(table);
+        rollup::order::add_first_trigger(table);
+    }
+}
+
 /// Updates the table names that the personal data map and formerly audited tables have stored
 /// outside triggers. Each element is `[before, after]` for one renamed table.
 pub fn follow_renames(renamed: Vec<[Table; 2]>) {

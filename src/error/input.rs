@@ -3,7 +3,7 @@
 errors! {
     generated(column: &str, table: &str) ERRCODE_GENERATED_ALWAYS,
         "column \"{column}\" of {table} is generated, so no rule sees its value",
-        "Give the rule to the columns from which it is computed.";
+        "Give the rule to the columns from which it is computed. To end a stored rule, call drop_value_rules first.";
     refused(column: &str, table: &str, rule: &str) ERRCODE_CHECK_VIOLATION,
         "column \"{column}\" of {table} {rule}",
         "Change the value of {column}.";

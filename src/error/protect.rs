@@ -16,6 +16,9 @@ errors! {
     ended_conflict(column: &str, table: &str) ERRCODE_UNIQUE_VIOLATION,
         "a new row of {table} repeats a unique key with the protected column \"{column}\"",
         "Save an existing row with UPDATE, and insert a new one without {column}.";
+    unknown_key(column: &str, table: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
+        "the upsert finds no row of {table} with the value in column \"{column}\", which a client cannot choose for a new row",
+        "Insert the row without {column}, and use the value that RETURNING gives you.";
     unchecked_conflict(column: &str, table: &str) ERRCODE_UNIQUE_VIOLATION,
         "a new row of {table} repeats a unique key with the protected column \"{column}\", and the protection is not set up for upserts on that key",
         "As the table's owner, repeat the call of community_core.protect_columns.";

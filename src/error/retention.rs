@@ -13,9 +13,9 @@ errors! {
     keep_nothing(keep: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "rows cannot be kept for \"{keep}\"",
         "Pass an interval such as '90 days', whose parts are positive.";
-    keep_without_unit(keep: &str) ERRCODE_INVALID_PARAMETER_VALUE,
-        "rows cannot be kept for only {keep}: a number without a unit means seconds",
-        "Pass a period with its unit, such as '30 days'. One without days must be a whole number of minutes, and at least ten.";
+    misread_keep(keep: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "rows cannot be kept for only {keep}: a number without a unit means seconds, and \"m\" means minutes",
+        "Spell out the unit, as in '30 days' or '12 months'. A period must be at least an hour, and whole minutes if it is under a day.";
     ends_other_policy(table: &str, policy: &str) ERRCODE_DUPLICATE_OBJECT,
         "table {table} already has an unnamed retention policy for this action, with other columns or another condition",
         "To keep both, pass a new name as the argument \"name\". To replace the existing policy, pass name => {policy}." quoting policy;

@@ -66,9 +66,8 @@ class Migrate(Committed):
     def test_a_pair_on_a_symmetrical_field_is_reported_until_it_is_dropped(self):
         run("CALL community_core.maintain()", "second")
         run(
-            """ALTER TABLE tests_member_friends ADD CONSTRAINT sorted CHECK (from_member_id < to_member_id) NOT VALID;
-            SELECT community_core.create_canonical_pair('tests_member_friends', 'from_member_id', 'to_member_id');
-            ALTER TABLE tests_member_friends DROP CONSTRAINT sorted""",
+            """SELECT community_core.set_option('tests_member_friends', 'accepted', 'from_member_id');
+            SELECT community_core.create_canonical_pair('tests_member_friends', 'from_member_id', 'to_member_id')""",
             "second",
         )
         with in_production("second"):

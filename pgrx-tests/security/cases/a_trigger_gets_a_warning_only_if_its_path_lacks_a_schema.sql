@@ -6,14 +6,12 @@ CREATE TABLE items (cart_id int REFERENCES carts, cents int);
 CREATE INDEX ON items (cart_id);
 CREATE TABLE choices (chooser int NOT NULL, target int NOT NULL, yes boolean NOT NULL, UNIQUE (chooser, target));
 CREATE TABLE matches (a int NOT NULL, b int NOT NULL, UNIQUE (a, b), CHECK (a < b));
-CREATE TABLE friends (a int, b int);
 CREATE TABLE versions (number int);
 INSERT INTO carts VALUES (1);
-INSERT INTO friends VALUES (2, 1);
 CREATE FUNCTION one() RETURNS int LANGUAGE sql RETURN 1;
 CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO versions VALUES (one()); RETURN NULL; END';
 SELECT format('CREATE TRIGGER keep AFTER INSERT OR UPDATE OR DELETE ON %s FOR EACH ROW EXECUTE FUNCTION keep()', name)
-FROM unnest('{carts,matches,friends}'::text[]) AS name \gexec
+FROM unnest('{carts,matches}'::text[]) AS name \gexec
 CREATE PROCEDURE attach() LANGUAGE sql AS $$
     SELECT community_core.create_rollup('carts', 'total', 'sum(cents)', 'items');
     SELECT community_core.create_mutual_choice('choices', '{}', 'chooser', 'target', 'yes', 'matches');
@@ -29,14 +27,11 @@ CREATE SCHEMA util;
 ALTER FUNCTION one() SET SCHEMA util;
 \set told `psql -XqAt -c "SET search_path = public, util; CALL attach()" 2>&1`
 SELECT test.equal(regexp_count(:'told', 'in schema util when[^\n]*SET search_path = public, util, pg_temp'), 3, :'told');
-\set told `psql -XqAt -c "SET search_path = public, util; SELECT community_core.create_canonical_pair('friends', 'a', 'b')" 2>&1`
-SELECT test.holds(:'told' ~ 'trigger keep on public.friends.*ALTER FUNCTION', :'told');
 SELECT test.equal(count(*), 3, 'features that report the name') FROM community_core.attachments() WHERE problem ~ 'names one without';
 SELECT test.fails('INSERT INTO items VALUES (1, 1)', '42883');
 -- The fix must also retain public, where the trigger finds its table.
 SELECT substring(line FROM 'ALTER FUNCTION [^;\n]*;') FROM complaints \gexec
 INSERT INTO items VALUES (1, 1);
-SELECT community_core.create_canonical_pair('friends', 'a', 'b');
 SELECT test.equal(count(*), 0, 'complaints after the fix') FROM complaints;
 
 CREATE OR REPLACE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';

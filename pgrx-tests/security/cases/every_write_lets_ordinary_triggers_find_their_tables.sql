@@ -40,7 +40,6 @@ CREATE TABLE days (day date PRIMARY KEY, hits bigint);
 INSERT INTO people VALUES (1);
 INSERT INTO posts VALUES (1, 1), (2, 1);
 INSERT INTO likes VALUES (1), (3), (11);
-INSERT INTO matches VALUES (91, 90);
 INSERT INTO choices VALUES (1, 2), (2, 1);
 INSERT INTO visits VALUES (1, '2000-01-01', '192.0.2.1', 'Ada');
 INSERT INTO clicks VALUES (1);
@@ -111,7 +110,6 @@ CALL expect('people posts_1 posts_2', 'TRUNCATE');
 
 -- Pairs.
 SELECT community_core.create_canonical_pair('matches', 'a', 'b');
-CALL expect('matches', 'a reversed pair');
 SELECT community_core.create_mutual_choice('choices', '{}', 'chooser', 'target', 'yes', 'matches');
 CALL expect('matches', 'existing choices');
 INSERT INTO choices VALUES (1, 3), (3, 1), (1, 4);

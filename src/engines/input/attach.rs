@@ -4,8 +4,9 @@
 use super::quota_settings;
 use super::rule::ValueRule;
 use super::spec::{Quota, Sentences, ValueRules};
+use crate::attachment::call::CallKind;
 use crate::attachment::locks::SetupLocks;
-use crate::attachment::{bypass, check, module_base, module_script, store};
+use crate::attachment::{bypass, check, module_base, store};
 use crate::error;
 use crate::pg::arguments::Document;
 use crate::pg::catalog::{self, lookup, qualified_name};
@@ -20,39 +21,80 @@ pub fn parse_text_map(document: Option<Document>, argument: &str) -> TextMap {
         .unwrap_or_else(|_| error::raise(error::input::not_texts(argument)))
 }
 
-/// Replaces the table's rules. On a module's table, the owner's call keeps the module's rules, and
-/// the module's call keeps the owner's.
-pub fn attach(table: Oid, columns: TextMap, sentences: TextMap, quota: Option<String>) {
+/// Adds the given rules to the owner's earlier ones. A module's call replaces the module's rules.
+/// On a module's table, each of the two keeps the other's rules.
+pub fn attach(table: Oid, columns: TextMap, checks: TextMap, quota: Option<String>) {
     catalog::require_own_table(table);
 
     for rule in columns.values() {
         // Called only to raise an error for an unknown rule, such as `emial`.
         ValueRule::parse(rule);
     }
-    let given = ValueRules {
+    let call = CallKind::of(table, |stored: &ValueRules| {
+        columns.keys().all(|name| stored.columns.contains_key(name))
+    });
+    let mut rules = ValueRules {
         columns,
         ..ValueRules::default()
     };
-    if !given.columns.is_empty() {
-        bypass::refuse_children::<ValueRules>(table);
+    if !rules.columns.is_empty() {
+        bypass::refuse_children::<ValueRules>(call, table);
     }
-    check::require_valid(table, &given);
-    let sentences = by_column(&catalog::open(table), sentences);
-    if !module_script::is_running() {
-        refuse_weaker_rules(table, &given);
+    check::require_valid_in(call, table, &rules);
+    let mut sentences = by_column(&catalog::open(table), &checks);
+    if call == CallKind::Module {
+        return store_rules(call, table, rules, sentences, quota);
     }
-    let quota = complete_quota(table, quota);
+    refuse_weaker_rules(table, &rules);
 
-    let mut locks = SetupLocks::default().for_write(table, &complete_rules(table, &given));
+    // Lock first, so that the rules of a concurrent call are kept too.
+    SetupLocks::default().block_writers([table]).acquire();
+    let former = module_base::owners_part::<ValueRules>(table);
+    let mut kept = Vec::new();
+    for (name, rule) in former.columns.into_iter().chain(former.absent) {
+        if !rules.columns.contains_key(&name) {
+            kept.extend(has_column(table, &name).then(|| name.clone()));
+            rules.columns.insert(name, rule);
+        }
+    }
+    for (column, mut messages) in module_base::owners_part::<Sentences>(table).columns {
+        messages.retain(|constraint, _| !checks.contains_key(constraint));
+        kept.extend(messages.keys().cloned());
+        sentences
+            .columns
+            .entry(column)
+            .or_default()
+            .extend(messages);
+    }
+    let former_quota = module_base::owners_part::<Quota>(table).quota;
+    let former_quota = (quota.is_none() && !former_quota.is_empty()).then_some(former_quota);
+    kept.extend(former_quota.iter().map(|name| format!("the quota {name}")));
+
+    check::report_kept(table, &rules, kept.iter().collect());
+    store_rules(call, table, rules, sentences, quota.or(former_quota));
+}
+
+/// Replaces the part of the caller, who is a module or the table's owner.
+fn store_rules(
+    call: CallKind,
+    table: Oid,
+    rules: ValueRules,
+    sentences: Sentences,
+    quota: Option<String>,
+) {
+    let quota = complete_quota(call, table, quota);
+    let mut locks = SetupLocks::default().for_write(table, &complete_rules(call, table, &rules));
     if quota.is_none() {
         locks = locks.for_removal(table, &Quota::default());
     }
     locks.acquire();
 
     // Another session may have changed the stored rules before the lock was acquired.
-    store::write(table, &complete_rules(table, &given));
-    let mut sentences = module_base::complete(table, sentences);
-    sentences.columns.retain(|name, _| has_column(table, name));
+    store::write(table, &complete_rules(call, table, &rules));
+    let mut sentences = module_base::complete(call, table, sentences);
+    sentences
+        .columns
+        .retain(|name, messages| has_column(table, name) && !messages.is_empty());
     store::write(table, &sentences);
 
     let Some(quota) = quota else {
@@ -61,7 +103,7 @@ pub fn attach(table: Oid, columns: TextMap, sentences: TextMap, quota: Option<St
     // Called only to raise an error for an unknown quota name.
     quota_settings::limit(&quota);
     let quota = Quota { quota };
-    check::require_valid(table, &quota);
+    check::require_valid_in(call, table, &quota);
     store::write(table, &quota);
 }
 
@@ -69,8 +111,8 @@ fn has_column(table: Oid, name: &str) -> bool {
     lookup::column_number(table, name).is_some()
 }
 
-fn complete_rules(table: Oid, given: &ValueRules) -> ValueRules {
-    let mut rules = module_base::complete(table, given.clone());
+fn complete_rules(call: CallKind, table: Oid, given: &ValueRules) -> ValueRules {
+    let mut rules = module_base::complete(call, table, given.clone());
     let mut all = std::mem::take(&mut rules.absent);
     all.append(&mut rules.columns);
     (rules.columns, rules.absent) = all
@@ -91,9 +133,9 @@ fn refuse_weaker_rules(table: Oid, given: &ValueRules) {
 }
 
 /// A table has one quota, which is its module's if that has any.
-fn complete_quota(table: Oid, given: Option<String>) -> Option<String> {
+fn complete_quota(call: CallKind, table: Oid, given: Option<String>) -> Option<String> {
     let of_module = || module_base::recorded::<Quota>(table).map(|one| one.quota);
-    if module_script::is_running() {
+    if call == CallKind::Module {
         let stored = store::read::<Quota>(table).map(|one| one.quota);
         return given.or(stored.filter(|_| of_module().is_none()));
     }
@@ -111,7 +153,7 @@ fn complete_quota(table: Oid, given: Option<String>) -> Option<String> {
 ///
 /// The constraint names are not checked: when a module is installed on an existing table, its
 /// constraints are added after this call.
-fn by_column(table: &PgRelation, sentences: TextMap) -> Sentences {
+fn by_column(table: &PgRelation, sentences: &TextMap) -> Sentences {
     let mut spec = Sentences::default();
     for (constraint, sentence) in sentences {
         let parts = sentence
@@ -119,14 +161,14 @@ fn by_column(table: &PgRelation, sentences: TextMap) -> Sentences {
             .filter(|(column, _)| catalog::has_column(table, column));
         let Some((column, requirement)) = parts else {
             error::raise(error::input::invalid_sentence(
-                &constraint,
+                constraint,
                 &qualified_name(table),
             ));
         };
         spec.columns
             .entry(column.to_owned())
             .or_default()
-            .insert(constraint, requirement.to_owned());
+            .insert(constraint.clone(), requirement.to_owned());
     }
     spec
 }
@@ -135,7 +177,14 @@ fn by_column(table: &PgRelation, sentences: TextMap) -> Sentences {
 pub fn detach(table: Oid) {
     catalog::require_own_table(table);
     if module_base::recorded::<Sentences>(table).is_some() {
-        return attach(table, TextMap::new(), TextMap::new(), None);
+        let call = CallKind::new(table, || true);
+        return store_rules(
+            call,
+            table,
+            ValueRules::default(),
+            Sentences::default(),
+            None,
+        );
     }
 
     SetupLocks::default()

@@ -4,6 +4,7 @@
 
 use super::rule::ValueRule;
 use super::spec::{Quota, Sentences, ValueRules};
+use crate::attachment::bypass;
 use crate::attachment::feature::{Engine, FeatureHooks, FeatureSpec};
 use crate::attachment::literal::{document, nullable};
 use crate::attachment::names::NameResolver;
@@ -11,7 +12,6 @@ use crate::attachment::problem::ProblemCollector;
 use crate::attachment::stored_rules::definitions;
 use crate::attachment::table::Table;
 use crate::attachment::trigger::TriggerDefinition;
-use crate::attachment::{bypass, module_script, store};
 use crate::error::input as errors;
 use crate::pg::rows::value::TypeFamily;
 use std::collections::BTreeMap;
@@ -70,10 +70,7 @@ impl FeatureSpec for ValueRules {
             if !ValueRule::read(rule)?.fits(TypeFamily::of(column.base_type)) {
                 check.refuse(errors::wrong_type(name, rule));
             } else if column.is_generated {
-                let is_stored = module_script::is_running()
-                    || store::read::<ValueRules>(check.table.oid)
-                        .is_some_and(|stored| stored.columns.contains_key(name));
-                check.refuse_unless_stored(errors::generated(name, &column.table), is_stored);
+                check.refuse_unless_repair(errors::generated(name, &column.table));
             }
         }
         Some(())
@@ -175,8 +172,8 @@ impl FeatureHooks for Quota {
     }
 }
 
-/// Returns the call of `create_value_rules` that restores a table's lost triggers. That call
-/// replaces all three, so it combines the arguments that `community_state.rule` stores for each.
+/// Returns the call of `create_value_rules` that restores a table's lost triggers. It combines the
+/// arguments that `community_state.rule` stores for each of the three.
 fn create_call(table: &Table) -> String {
     let rules = definitions::<ValueRules>(&table.name).into_iter().next();
     let sentences = definitions::<Sentences>(&table.name).into_iter().next();

@@ -2,9 +2,10 @@
 //! `friendships (a, b)` stores (1, 2). This file creates, runs and drops that trigger, and manages
 //! the accompanying `CHECK (a < b)`.
 
-use super::existing_rows;
-use super::setup::{add_order_check, altering_tables, has_strict_check, is_ordered, less};
+use super::setup::{add_order_check, altering_tables, has_strict_check, is_ordered};
 use super::spec::CanonicalPair;
+use super::{existing_rows, sides};
+use crate::attachment::call::CallKind;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, bypass, check, store};
@@ -12,7 +13,7 @@ use crate::error::{self, pair as errors};
 use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
-use crate::pg::catalog::trigger_path::TriggerPath;
+use crate::pg::catalog::trigger_path;
 use crate::pg::catalog::unpinned::TableWrite;
 use crate::pg::catalog::{self, qualified_name, quote_ident};
 use crate::pg::owner_rights::as_owner;
@@ -26,47 +27,25 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
     catalog::require_own_table(table);
     check::refuse_citus(&[table]);
     lock_for_create(&Table::existing(table), pair);
-    bypass::refuse_children::<CanonicalPair>(table);
-    check::require_valid(table, pair);
+    let call = CallKind::of(table, |stored: &CanonicalPair| stored == pair);
+    bypass::refuse_children::<CanonicalPair>(call, table);
+    check::require_valid_in(call, table, pair);
 
     let table = Table::existing(table);
     let name = &table.name;
-    let [low, high] = [&pair.low, &pair.high].map(|name| quote_ident(name));
-    let less = less(&table, &pair.low, &pair.high).unwrap_or("<".into());
-
-    let columns = [pair.low.clone(), pair.high.clone()];
-    let path = TriggerPath::derive(table.owner, &[(table.oid, TableWrite::Update(&columns))]);
-    let warnings = path.warnings();
-
-    let is_new = store::is_new::<CanonicalPair>(table.oid);
     altering_tables(table.owner, &[table.oid], || {
-        // Refuse a Django many-to-many table before `inspect` rejects pairs that are stored in both
-        // directions. Django needs both rows, but that error's hint suggests merging or deleting
-        // them.
-        if is_new {
-            existing_rows::refuse_directions(&table, pair, &less);
+        if !is_ordered(&table, &pair.low, &pair.high) {
+            // Refuse a Django many-to-many table before `inspect` rejects pairs that are stored in
+            // both directions. Django needs both rows, but that error's hint suggests deleting them.
+            if call.is_first() {
+                sides::refuse_roles(&table, pair);
+            }
+            existing_rows::inspect(&table, pair);
         }
-        existing_rows::inspect(&table, pair, &less, is_new);
-        if is_new {
-            existing_rows::warn_of_sides(&table, pair);
+        if call.is_first() {
+            sides::warn_of_one_side(&table, pair);
         }
         store::write(table.oid, pair);
-
-        // Swap the existing reversed rows, such as (2, 1). That UPDATE fires the application's
-        // triggers, and `warnings` reports problems with their search path. Show them only if there
-        // are such rows, because we never update the table otherwise.
-        let is_reversed = format!("{high} {less} {low}");
-        let any_reversed = format!("SELECT true FROM {name} WHERE {is_reversed} LIMIT 1");
-        if Snapshot::Latest.run(|| query::is_true(&any_reversed, &[])) {
-            for warning in warnings {
-                warning.report();
-            }
-            let swap =
-                format!("UPDATE {name} SET {low} = {high}, {high} = {low} WHERE {is_reversed}");
-            query::connect(|connection| {
-                path.run(|| connection.execute_unpinned_on_latest(&swap, &[]))
-            });
-        }
 
         let required = [&pair.low, &pair.high]
             .into_iter()
@@ -78,6 +57,17 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
             query::execute_ddl(&format!("ALTER TABLE {name} {}", clauses.join(", ")));
         }
         add_order_check(&table, &pair.low, &pair.high);
+    });
+}
+
+/// Sorts the ids again after a migration has replaced them, as with uuids for integers. The rows
+/// were already canonical pairs, so they have no direction to lose.
+pub fn swap_reversed_rows(table: &Table, pair: &CanonicalPair) {
+    let columns = [pair.low.clone(), pair.high.clone()];
+    let swap = existing_rows::swap_statement(table, pair);
+    let run = || query::connect(|connection| connection.execute_unpinned_on_latest(&swap, &[]));
+    altering_tables(table.owner, &[table.oid], || {
+        trigger_path::writing(table.oid, TableWrite::Update(&columns), run)
     });
 }
 

@@ -1,4 +1,4 @@
-//! The triggers of a mutual choice, and the SQL that they run.
+//! The triggers of a mutual choice.
 //!
 //! Suppose that user 7 says yes to user 3 in `choices (event, chooser, target, choice)`. The
 //! internal side table has one row per pair, whose key is the scope (`event`) and the sorted ids
@@ -10,292 +10,37 @@
 //! application deletes the match of 3 and 7 while both yeses stand, and 7 then withdraws. That
 //! spends the yes of 3, so that 7 cannot bring the match back alone by saying yes again.
 //!
+//! If 7 withdraws in the transaction that deletes the match, the yes of 3 stays valid, whichever
+//! statement comes first. The matches table has no trigger that could report a later deletion. So
+//! if a transaction commits with a match and only one yes, that yes is spent in advance. A later
+//! change of the pair's choices makes it valid again while the match exists.
+//!
 //! The second person to choose waits for the lock on the pair's row, and then sees both flags. A
 //! statement locks its pairs in key order, so that two statements do not deadlock.
 
+use super::choice_sql::{self, ChoiceNames, yes_rows};
 use super::setup::{has_strict_check, require_one_table, writing_matches};
 use super::single_choice::SingleChoice;
 use super::spec::MutualChoice;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, store};
 use crate::error::{self, pair as errors};
+use crate::pg::catalog::lookup;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
-use crate::pg::catalog::{self, qualified_name, quote_ident};
-use crate::pg::catalog::{lookup, operators};
+use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::last_value::{self, FeatureWrite};
+use crate::pg::owner_rights::as_owner;
+use crate::pg::query::snapshot::{Snapshot, WriteMark};
 use crate::pg::query::{self, Connection, Statement};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rows::row_set::RowChanges;
 use crate::pg::transaction::row_buffer::{self, BufferKey, RowBuffer};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
-use crate::pg::transaction::{open_statements, table_lock};
+use crate::pg::transaction::{deferred, open_statements, table_lock};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 use std::cell::Cell;
-
-/// The tables, columns and operators of a mutual choice, quoted for use in SQL.
-pub struct ChoiceNames {
-    pub choices: String,
-    /// The side table's qualified name.
-    pub state: String,
-    matches: String,
-    pub matches_id: Option<pg_sys::Oid>,
-    choice: String,
-    /// The side table's key columns: the scope, the smaller id and the larger id.
-    pub key: Vec<String>,
-    /// The matches table's columns for the scope and the two ids. After a rename, their names can
-    /// differ from the side table's.
-    match_key: Vec<String>,
-    /// The choices table's key columns: the scope, the chooser and the target.
-    pub of_choices: Vec<String>,
-    /// The `=` operator for each of the side table's key columns.
-    equal: Vec<String>,
-    less: String,
-}
-
-impl ChoiceNames {
-    pub fn new(choice: &MutualChoice, choices: &PgRelation, state: String) -> ChoiceNames {
-        let columns = choice.choice_key();
-        let types: Vec<_> = columns
-            .clone()
-            .map(|column| catalog::column(choices, column).type_oid)
-            .collect();
-        let key: Vec<_> = choice
-            .match_key()
-            .map(|column| quote_ident(column))
-            .collect();
-        let own_schema = choices.namespace();
-        let schema = choice.schema.as_deref().unwrap_or(&own_schema);
-        let equal = types.iter().map(|oid| operators::equal(*oid, *oid));
-
-        ChoiceNames {
-            choices: qualified_name(choices),
-            state,
-            matches: format!("{}.{}", quote_ident(schema), quote_ident(&choice.matches)),
-            matches_id: lookup::RelationName::new(schema, &choice.matches).find_table(),
-            choice: quote_ident(&choice.choice),
-            match_key: key.clone(),
-            key,
-            of_choices: columns.map(|column| quote_ident(column)).collect(),
-            equal: equal.map(|equal| equal.unwrap_or("=".into())).collect(),
-            less: types
-                .last()
-                .and_then(|oid| operators::less(*oid, *oid))
-                .unwrap_or("<".into()),
-        }
-    }
-
-    /// Returns SQL expressions for the side table's key, given a row `c` of the choices: the scope,
-    /// then LEAST and GREATEST of the two ids.
-    pub fn key_of_choice(&self) -> Vec<String> {
-        let [scope @ .., chooser, target] = &self.of_choices[..] else {
-            return Vec::new();
-        };
-        let people =
-            ["LEAST", "GREATEST"].map(|function| format!("{function}(c.{chooser}, c.{target})"));
-        scope
-            .iter()
-            .map(|column| format!("c.{column}"))
-            .chain(people)
-            .collect()
-    }
-
-    /// Returns a condition that `columns` of the relation `alias` equal the key of the side table's
-    /// row `s`.
-    fn is_pair(&self, alias: &str, columns: &[String]) -> String {
-        let terms = columns.iter().zip(&self.equal).zip(&self.key);
-        let terms = terms.map(|((column, equal), key)| format!("{alias}.{column} {equal} s.{key}"));
-        terms.collect::<Vec<_>>().join(" AND ")
-    }
-}
-
-/// Returns a query for the keys of the choices in the relation `rows` that say yes. The SQL `yes`
-/// becomes an extra column: `true` for added choices, and `false` for withdrawn ones. Skips NULL
-/// keys, which can occur while a migration replaces a column.
-pub fn yes_rows(names: &ChoiceNames, rows: &str, yes: &str) -> String {
-    let columns = names.of_choices.join(", ");
-    let has_key = names.of_choices.join(" IS DISTINCT FROM NULL AND ");
-    format!(
-        "SELECT {columns}, {yes} AS yes FROM {rows} WHERE {} AND {has_key} IS DISTINCT FROM NULL",
-        names.choice
-    )
-}
-
-/// Returns one statement that sets the flags for the choices in the query `source`, and inserts the
-/// resulting matches. If the matches table is not writable, the first yes therefore fails just like
-/// the second, and the error reveals nothing.
-pub fn upsert(names: &ChoiceNames, source: &str) -> String {
-    let pairs = format!(
-        "SELECT {} FROM told WHERE low_yes AND high_yes",
-        names.key.join(", ")
-    );
-    format!(
-        "WITH told AS ({} RETURNING *) {}",
-        set_flags(names, source),
-        insert_matches(names, &pairs)
-    )
-}
-
-/// Returns an upsert that sets or clears each chooser's flag by the column `yes` of the query
-/// `source`. A withdrawal from two yeses spends the other one, until [`keep_matched_yeses`] runs.
-/// Choosing oneself sets both flags, and the matches table's CHECK then rejects the pair.
-pub fn set_flags(names: &ChoiceNames, source: &str) -> String {
-    let state = &names.state;
-    let less = &names.less;
-    let key = names.key.join(", ");
-    let pair = names.key_of_choice();
-    let places: Vec<_> = (1..=pair.len()).map(|place| place.to_string()).collect();
-    let places = places.join(", ");
-    let [.., chooser, target] = &names.of_choices[..] else {
-        return String::new();
-    };
-
-    let flag = |own: &str, other: &str| {
-        format!(
-            "{own} = CASE WHEN excluded.{own} IS NOT NULL THEN nullif(excluded.{own}, false)
-                          WHEN NOT excluded.{other} AND s.{own} AND s.{other} THEN false
-                          ELSE s.{own} END"
-        )
-    };
-    format!(
-        "INSERT INTO {state} AS s ({key}, low_yes, high_yes)
-         SELECT {}, bool_or(CASE WHEN NOT c.{target} {less} c.{chooser} THEN c.yes END),
-                bool_or(CASE WHEN NOT c.{chooser} {less} c.{target} THEN c.yes END)
-         FROM ({source}) AS c GROUP BY {places} ORDER BY {places}
-         ON CONFLICT ({key}) DO UPDATE SET {}, {}",
-        pair.join(", "),
-        flag("low_yes", "high_yes"),
-        flag("high_yes", "low_yes"),
-    )
-}
-
-/// Returns a query for the pairs in which both say yes, but for which the side table `side` lacks a
-/// flag, as after a load without triggers. It excludes ended matches, which still have both
-/// flags, or a spent yes.
-pub fn unseen_pairs(names: &ChoiceNames, side: &str) -> String {
-    let pair = names.key_of_choice().join(", ");
-    let key = names.key.join(", ");
-    let same = names.is_pair("p", &names.key);
-    format!(
-        "SELECT * FROM (SELECT {pair} FROM ({}) AS c GROUP BY {pair} HAVING count(*) = 2) AS p ({key})
-         WHERE NOT EXISTS (SELECT FROM {side} AS s ({key}) WHERE {same} AND (s.low_yes AND s.high_yes) IS NOT NULL)",
-        yes_rows(names, &names.choices, "true"),
-    )
-}
-
-/// Returns a query for the pairs in which both say yes, but which have neither both flags nor a
-/// match.
-pub fn unmatched_pairs(names: &ChoiceNames) -> String {
-    format!(
-        "{} EXCEPT SELECT {} FROM {}",
-        unseen_pairs(names, &names.state),
-        names.match_key.join(", "),
-        names.matches
-    )
-}
-
-/// Returns a query for the pairs in which a flag is set although the choices table no longer has
-/// that yes.
-pub fn withdrawn_choices(names: &ChoiceNames) -> String {
-    let [scope @ .., low, high] = &names.key[..] else {
-        return String::new();
-    };
-    let scope = String::from_iter(scope.iter().map(|column| format!("{column}, ")));
-    let key = names.key.join(", ");
-    let side = format!("{} AS s ({key})", names.state);
-    format!(
-        "SELECT DISTINCT {scope}LEAST({low}, {high}), GREATEST({low}, {high})
-         FROM (SELECT {key}, true FROM {side} WHERE low_yes
-               UNION ALL SELECT {scope}{high}, {low}, true FROM {side} WHERE high_yes
-               EXCEPT {}) AS withdrawn",
-        yes_rows(names, &names.choices, "true")
-    )
-}
-
-/// Returns an UPDATE that spends the yeses again that were spent in the rows $1 of a former side
-/// table, which are given as text.
-pub fn restore_spent(names: &ChoiceNames) -> String {
-    format!(
-        "UPDATE {0} AS s SET low_yes = CASE WHEN s.low_yes THEN f.low_yes IS NOT FALSE END,
-                             high_yes = CASE WHEN s.high_yes THEN f.high_yes IS NOT FALSE END
-         FROM unnest($1::{0}[]) AS f WHERE {1}",
-        names.state,
-        names.is_pair("f", &names.key)
-    )
-}
-
-/// Returns an INSERT of the query `pairs` into the matches table, which skips existing matches.
-pub fn insert_matches(names: &ChoiceNames, pairs: &str) -> String {
-    let key = names.match_key.join(", ");
-    format!(
-        "INSERT INTO {} ({key}) {pairs} ON CONFLICT ({key}) DO NOTHING",
-        names.matches
-    )
-}
-
-/// Returns SQL that is true if the side table's row `s` is the pair of a yes `c` in `old_rows`, and
-/// for each of its two people, SQL that is true if the choices have their yes.
-///
-/// A false flag does not prove a spent yes. It is also false in a row that a withdrawal has just
-/// inserted, and after a withdrawal under a release before 0.14.0.
-fn pair_of_old_row(names: &ChoiceNames) -> (String, [String; 2]) {
-    let choice = &names.choice;
-    let same = names
-        .key
-        .iter()
-        .zip(&names.equal)
-        .zip(names.key_of_choice());
-    let same = same.map(|((column, equal), value)| format!(" AND s.{column} {equal} {value}"));
-
-    let mut reversed = names.of_choices.clone();
-    if let [.., chooser, target] = &mut reversed[..] {
-        std::mem::swap(chooser, target);
-    }
-    let says_yes = [&names.of_choices, &reversed].map(|columns| {
-        format!(
-            "EXISTS (SELECT FROM {} AS y WHERE y.{choice} AND {} OFFSET 0)",
-            names.choices,
-            names.is_pair("y", columns)
-        )
-    });
-    (format!("c.{choice}{}", same.collect::<String>()), says_yes)
-}
-
-/// Returns a query for the pairs of `old_rows` that have a false flag.
-fn spent_pairs(names: &ChoiceNames) -> String {
-    let (is_pair, _) = pair_of_old_row(names);
-    format!(
-        "SELECT true FROM {} AS s, old_rows AS c WHERE {is_pair} AND NOT (s.low_yes AND s.high_yes) LIMIT 1",
-        names.state
-    )
-}
-
-/// Returns an UPDATE that restores the yeses that a withdrawal has spent although their match still
-/// exists. It needs a snapshot of its own, because the withdrawal may have waited for the
-/// transaction that inserted the match.
-fn keep_matched_yeses(names: &ChoiceNames) -> String {
-    let (is_pair, [low, high]) = pair_of_old_row(names);
-    format!(
-        "UPDATE {} AS s SET low_yes = s.low_yes OR s.low_yes IS FALSE AND {low}, high_yes = s.high_yes OR s.high_yes IS FALSE AND {high}
-         FROM old_rows AS c
-         WHERE {is_pair} AND NOT (s.low_yes AND s.high_yes) AND EXISTS (SELECT FROM {} AS m WHERE {} OFFSET 0)",
-        names.state,
-        names.matches,
-        names.is_pair("m", &names.match_key)
-    )
-}
-
-/// Returns a DELETE of the side table's rows in which the choices in `old_rows` have withdrawn the
-/// last yes, spent or not.
-fn delete_empty_pairs(names: &ChoiceNames) -> String {
-    let (is_pair, [low, high]) = pair_of_old_row(names);
-    format!(
-        "DELETE FROM {} AS s USING old_rows AS c
-         WHERE {is_pair} AND (s.low_yes IS NULL OR NOT s.low_yes AND NOT {low}) AND (s.high_yes IS NULL OR NOT s.high_yes AND NOT {high})",
-        names.state
-    )
-}
 
 /// The prepared statements for one choices table, cached in each backend.
 struct ChoiceStatements {
@@ -313,16 +58,22 @@ struct ChoiceStatements {
     /// the matches table is not writable, that path would fail only at the second yes, and so
     /// reveal the first.
     can_match: Cell<bool>,
-    insert: Statement,
-    update: Statement,
-    delete: Statement,
-    spent_pairs: Statement,
-    keep_matched_yeses: Statement,
+    insert: ChangeStatements,
+    update: ChangeStatements,
+    delete: ChangeStatements,
+    matched_pairs: Statement,
+    spend_single_yeses: Statement,
     delete_empty_pairs: Statement,
     /// Finds new rows in which people say yes to themselves, so that we can reject them. `None` if
     /// a CHECK on the matches table appears to do that already.
     self_choices: Option<Statement>,
     name: String,
+}
+
+/// The statements for one kind of write to the choices, such as an INSERT.
+struct ChangeStatements {
+    set_flags: Statement,
+    keep_matched_yeses: Statement,
 }
 
 impl Cacheable for ChoiceStatements {
@@ -348,7 +99,21 @@ static CHOICE_BUFFER: RowBuffer = RowBuffer {
     },
 };
 
+/// Buffers the changed choices of pairs that have a match, until the commit.
+static MATCHED_BUFFER: RowBuffer = RowBuffer {
+    engine: "mutual match",
+    drain: judge_matched_pairs,
+};
+
 impl ChoiceStatements {
+    /// Calls `work` with the statements of a choices table, unless that has lost the feature.
+    fn with_table(table: pg_sys::Oid, work: impl FnOnce(&ChoiceStatements)) {
+        if let Some(choice) = store::read(table) {
+            let new = || ChoiceStatements::of(&choice, &catalog::open(table));
+            work(&BY_TABLE.with(|cache| cache.get(table, new)));
+        }
+    }
+
     fn of(choice: &MutualChoice, choices: &PgRelation) -> ChoiceStatements {
         let own = Table::existing(choices.oid());
         let found = choice.side(&own);
@@ -390,6 +155,17 @@ impl ChoiceStatements {
         let self_choices = format!("{said} AND NOT {a} {0} {b} AND NOT {b} {0} {a}", names.less);
 
         let statement = |sql| Statement::new(sql, &[]).unpinned();
+        let of_change = |set_flags: fn(&ChoiceNames, &str) -> String, source| {
+            let keep = choice_sql::keep_matched_yeses(&names, source);
+            ChangeStatements {
+                set_flags: statement(set_flags(&names, source)),
+                keep_matched_yeses: Statement::new(keep, &[pg_sys::TEXTARRAYOID]).unpinned(),
+            }
+        };
+        let old_pairs = format!(
+            "SELECT {} FROM ({unsaid}) AS c",
+            names.key_of_choice().join(", ")
+        );
         let reads: Vec<_> = choice
             .choice_key()
             .chain([&choice.choice])
@@ -406,20 +182,14 @@ impl ChoiceStatements {
             owner: catalog::owner(choices),
             reads,
             truncate: format!("DELETE FROM {} WHERE true", names.state),
-            single: SingleChoice::new(
-                read_columns,
-                found.map(|side| side.oid),
-                &names.state,
-                &names.key.join(", "),
-                |pair| insert_matches(&names, pair),
-            ),
+            single: SingleChoice::new(read_columns, found.map(|side| side.oid), &names),
             can_match: Cell::new(false),
-            insert: statement(upsert(&names, &said)),
-            update: statement(upsert(&names, &changes)),
-            delete: statement(set_flags(&names, &unsaid)),
-            spent_pairs: statement(spent_pairs(&names)),
-            keep_matched_yeses: statement(keep_matched_yeses(&names)),
-            delete_empty_pairs: statement(delete_empty_pairs(&names)),
+            insert: of_change(choice_sql::upsert, &said),
+            update: of_change(choice_sql::upsert, &changes),
+            delete: of_change(choice_sql::set_flags, &unsaid),
+            matched_pairs: statement(choice_sql::matched_pairs(&names, &old_pairs)),
+            spend_single_yeses: statement(choice_sql::spend_single_yeses(&names, &unsaid)),
+            delete_empty_pairs: statement(choice_sql::delete_empty_pairs(&names, &unsaid)),
             self_choices: is_unchecked.then(|| statement(self_choices)),
             name: names.choices,
         }
@@ -453,11 +223,12 @@ impl ChoiceStatements {
             }
         }
 
-        let set_flags = match (&changes.old, &changes.new) {
+        let statements = match (&changes.old, &changes.new) {
             (None, _) => &self.insert,
             (Some(_), None) => &self.delete,
             (Some(_), Some(_)) => &self.update,
         };
+        let mut has_match = false;
         RoleSwitch::unrestricted(self.owner)
             .with_settings(SAFE_PATH)
             .run(|| {
@@ -477,25 +248,70 @@ impl ChoiceStatements {
 
                     // A DELETE of choices does not write the matches, and must not lock them.
                     let matches = changes.new.as_ref().and(self.matches);
-                    writing_matches(matches, || connection.execute(set_flags.sized(rows), &[]));
+                    let set_flags = statements.set_flags.sized(rows);
+                    writing_matches(matches, || connection.execute(set_flags, &[]));
+                    // A withdrawal must succeed even if the matches table cannot be read. The other
+                    // yes then stays spent.
+                    let keep = || self.keep_matched_yeses(connection, statements, changes);
+                    has_match = attempt_unless_locked(keep) == Ok(true);
                     if changes.old.is_some() {
-                        self.finish_withdrawals(connection, rows);
+                        connection.execute(self.delete_empty_pairs.sized(rows), &[]);
                     }
                     if changes.new.is_some() {
                         self.can_match.set(true);
                     }
                 });
             });
+
+        if has_match && deferred::is_possible() {
+            let table = self.tables[0];
+            let key = BufferKey {
+                table,
+                target: table,
+            };
+            MATCHED_BUFFER.add_rows(key, changes, &self.reads);
+            MATCHED_BUFFER.apply_at_commit();
+        } else if has_match {
+            self.spend_single_yeses(changes);
+        }
     }
 
-    /// A withdrawal must succeed even if the matches table cannot be read. The other yes then stays
-    /// spent.
-    fn finish_withdrawals(&self, connection: &Connection, rows: i64) {
-        let execute = |statement: &Statement| connection.execute(statement.sized(rows), &[]);
-        if execute(&self.spent_pairs) > 0 {
-            attempt_unless_locked(|| execute(&self.keep_matched_yeses)).ok();
+    /// Returns true if a changed pair lacks a yes and has a match, or had one that this transaction
+    /// has deleted.
+    fn keep_matched_yeses(
+        &self,
+        connection: &Connection,
+        statements: &ChangeStatements,
+        changes: &RowChanges,
+    ) -> bool {
+        let rows = changes.count();
+        let mut matched = Vec::<String>::new();
+        if changes.old.is_some() {
+            let query = self.matched_pairs.sized(rows);
+            let read = || connection.for_each(query, &[], |row| matched.push(row.value(1)));
+            Snapshot::New.run(|| WriteMark::TRANSACTION_START.hiding_later_writes(read));
         }
-        execute(&self.delete_empty_pairs);
+        connection.execute(statements.keep_matched_yeses.sized(rows), &[matched.into()]) > 0
+    }
+
+    /// Does nothing if a migration has removed the matches table or the side table.
+    fn spend_single_yeses(&self, changes: &RowChanges) {
+        for rows in changes.old.iter().chain(&changes.new) {
+            let spend = |connection: &Connection| {
+                rows.register(connection, "old_rows");
+                connection.execute(self.spend_single_yeses.sized(rows.count()), &[])
+            };
+            attempt_unless_locked(|| as_owner(self.owner, || query::connect(spend))).ok();
+        }
+    }
+}
+
+/// Spends the only yes of each pair whose choices the transaction has changed, if its match still
+/// exists.
+pub fn judge_matched_pairs() {
+    while let Some(key) = MATCHED_BUFFER.pending_keys().pop() {
+        let changes = MATCHED_BUFFER.take(key);
+        ChoiceStatements::with_table(key.table, |own| own.spend_single_yeses(&changes));
     }
 }
 
@@ -509,14 +325,8 @@ fn apply_buffered(key: BufferKey) {
         }
         row_buffer::require_progress(round, table);
         let changes = CHOICE_BUFFER.take(key);
-        let new = || {
-            let choice = store::read(table).unwrap_or_default();
-            ChoiceStatements::of(&choice, &catalog::open(table))
-        };
-        let apply = || BY_TABLE.with(|cache| cache.get(table, new)).apply(&changes);
-        if lookup::is_table(table) {
-            open_statements::during(CHOICE_BUFFER.engine, &[table], apply);
-        }
+        let apply = || ChoiceStatements::with_table(table, |own| own.apply(&changes));
+        open_statements::during(CHOICE_BUFFER.engine, &[table], apply);
     }
 }
 

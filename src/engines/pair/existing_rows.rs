@@ -1,24 +1,18 @@
-//! Checks a table before `create_canonical_pair` swaps the ids of its existing rows, which turns
-//! (2, 1) into (1, 2). Reports rows that prevent this, and columns whose meaning it may change.
+//! Finds the existing rows that keep a table from becoming a canonical pair. The create call never
+//! turns (2, 1) into (1, 2) itself, because only the owner knows whether that loses who asked whom.
 
-use super::setup::is_ordered;
-use super::sides::{directed_columns, has_direction, names_a_side, other_columns};
+use super::setup::less;
 use super::spec::CanonicalPair;
 use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
-use crate::pg::catalog::operators;
-use crate::pg::catalog::{ident_list, quote_ident};
+use crate::pg::catalog::{operators, quote_ident};
 use crate::pg::query::{self, Snapshot};
-use pgrx::PgLogLevel;
 
-/// Raises an error for a row such as (1, 1), or for (1, 2) beside (2, 1) if swapping would violate
-/// a unique key on both id columns that is neither partial nor deferrable. If the pair `is_new`,
-/// also refuses a swap that loses more than the order of the ids. Must run as the table's owner.
-pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str, is_new: bool) {
-    if is_ordered(table, &pair.low, &pair.high) {
-        return;
-    }
-
+/// Raises an error for a row such as (1, 1) or (2, 1). The error differs for (2, 1) beside (1, 2) if
+/// swapping would violate a unique key that is neither partial nor deferrable. Must run as the
+/// table's owner.
+pub fn inspect(table: &Table, pair: &CanonicalPair) {
+    let less = less(table, &pair.low, &pair.high).unwrap_or("<".into());
     let name = table.name.to_string();
     let [low, high] = [&pair.low, &pair.high].map(|column| quote_ident(column));
     let equal = |a: &str, b: &str| {
@@ -91,60 +85,18 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str, is_new: bool) {
     if selves.is_some() {
         error::raise(errors::stored_with_itself(&name, &faults, &list));
     }
-    let Some((count, example)) = find(&is_reversed) else {
-        return;
-    };
-
-    let rows = format!("{count} {}", if count == 1 { "row" } else { "rows" });
-    let swap =
-        format!("UPDATE {name} SET {low} = {high}, {high} = {low} WHERE {high} {less} {low}");
-    if is_new && twice.is_some() {
-        error::raise(errors::become_equal(&name, &faults, &swap));
-    }
-    let directed = directed_columns(table, pair);
-    if is_new && !directed.is_empty() {
-        let columns = ident_list(&directed);
-        error::raise(errors::columns_not_swapped(
-            &name, &rows, &example, &columns, &swap,
-        ));
-    }
-    errors::rows_swapped(&name, &rows, &example).report(PgLogLevel::WARNING);
-}
-
-/// Warns of a column without a twin, such as `friend_since`, whose name may or may not refer to one
-/// of the two people.
-pub fn warn_of_sides(table: &Table, pair: &CanonicalPair) {
-    let mut sided = other_columns(table, pair);
-    sided.retain(|column| names_a_side(column, pair));
-    if !sided.is_empty() {
-        errors::columns_of_one_side(&table.name.to_string(), &ident_list(&sided))
-            .report(PgLogLevel::WARNING);
+    if let Some((count, example)) = find(&is_reversed) {
+        let swap = swap_statement(table, pair);
+        error::raise(errors::reversed_rows(&name, count, &example, &swap));
     }
 }
 
-/// Refuses a table that seems to need a row for each direction: one of blocks or follows, or the one
-/// that Django creates for `ManyToManyField("self")`, of which it searches only one column. The CHECK
-/// in each hint overrules that guess.
-pub fn refuse_directions(table: &Table, pair: &CanonicalPair, less: &str) {
-    let Some((low, high)) = table.column(&pair.low).zip(table.column(&pair.high)) else {
-        return;
-    };
-    let name = table.name.to_string();
-    let [first, second] = [&pair.low, &pair.high].map(|column| quote_ident(column));
-    let order = format!("{first} {less} {second}");
-
-    let are_djangos = |from: &str, to: &str| {
-        let rest = from.strip_prefix("from_");
-        rest.is_some() && rest == to.strip_prefix("to_")
-    };
-    if (are_djangos(&pair.low, &pair.high) || are_djangos(&pair.high, &pair.low))
-        && other_columns(table, pair) == ["id"]
-        && !table.has_check_on(&[&low, &high])
-    {
-        error::raise(errors::symmetrical_relation(&name, &order));
-    }
-
-    if has_direction(pair) && !is_ordered(table, &pair.low, &pair.high) {
-        error::raise(errors::directed_ids(&name, &first, &second, less));
-    }
+/// Returns the UPDATE that puts the smaller id first in each row.
+pub fn swap_statement(table: &Table, pair: &CanonicalPair) -> String {
+    let less = less(table, &pair.low, &pair.high).unwrap_or("<".into());
+    let [low, high] = [&pair.low, &pair.high].map(|column| quote_ident(column));
+    format!(
+        "UPDATE {} SET {low} = {high}, {high} = {low} WHERE {high} {less} {low}",
+        table.name
+    )
 }

@@ -4,7 +4,7 @@
 //!
 //! It only reports. Creating a match could reconnect two people who had ended their contact.
 
-use super::choice_rows::{ChoiceNames, unmatched_pairs, withdrawn_choices};
+use super::choice_sql::{ChoiceNames, unmatched_pairs, unseen_pairs, withdrawn_choices};
 use super::spec::MutualChoice;
 use crate::attachment::daily::DailyCheck;
 use crate::attachment::feature::FeatureHooks;
@@ -62,7 +62,7 @@ fn count(choices: &Table) -> Option<MissedChoices> {
     let names = ChoiceNames::new(choice, &relation, side.name);
     let query = format!(
         "SELECT (SELECT count(*) FROM ({}) AS unmatched), (SELECT count(*) FROM ({}) AS withdrawn)",
-        unmatched_pairs(&names),
+        unmatched_pairs(&names, &unseen_pairs(&names, &names.state)),
         withdrawn_choices(&names)
     );
 

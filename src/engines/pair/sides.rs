@@ -1,12 +1,19 @@
 //! Recognizes columns that are named after one side of a pair, such as `user1_note` beside
-//! `user1_id` and `user2_id`.
+//! `user1_id` and `user2_id`, and ids whose names are roles. Names can mislead, so the columns in
+//! the option `accepted` are ignored.
 
 use super::spec::CanonicalPair;
+use crate::attachment::options::{self, OptionDefinition};
 use crate::attachment::table::Table;
-use crate::pg::catalog::{columns, constraints};
+use crate::error::{self, pair as errors};
+use crate::pg::catalog::{columns, ident_list, lookup, quote_ident, quote_literal, triggers};
 use crate::text::secret;
-use pgrx::pg_sys::{DATEOID, TIMESTAMPOID, TIMESTAMPTZOID};
+use pgrx::PgLogLevel;
+use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet};
+
+/// The words that give an id a role, as in `from_user_id`.
+const DIRECTIONS: [&str; 2] = ["from", "to"];
 
 /// The beginnings of the words for what one person does to another.
 const ACTIONS: [&str; 10] = [
@@ -22,18 +29,76 @@ const ACTIONS: [&str; 10] = [
     "subscrib",
 ];
 
-/// Checks whether the names of the ids give the two people different roles, as `blocker_id` and
-/// `blocked_id` do.
-pub fn has_direction(pair: &CanonicalPair) -> bool {
-    let marks = &words_and_numbers(&pair.low) ^ &words_and_numbers(&pair.high);
-    let is_action = |mark: &String| ACTIONS.iter().any(|action| mark.starts_with(action));
-    marks.iter().any(is_action)
+pub const TRIGGER: &str = "zz_canonicalize_pair";
+
+pub const ACCEPTED: OptionDefinition = OptionDefinition {
+    name: "accepted",
+    accepts: "columns of the table, separated by commas",
+    default: None,
+    description: "The columns of a canonical pair that only look as if they belonged to one of its two people, or gave them different roles. It can be set before the create call.",
+    // An audit log has an option of the same name.
+    applies: |table| {
+        let has = |name| triggers::names_on(table).iter().any(|one| one == name);
+        has(TRIGGER)
+            || !accepted(table).is_empty() && !has("audit_append") && lookup::is_table(table)
+    },
+    parse: |list| Some(list.to_owned()),
+    changed: |_, _| (),
+};
+
+/// Checks whether [`ACCEPTED`] can get this value on a table that is no canonical pair yet.
+pub fn can_accept(table: Oid, list: &str) -> bool {
+    lookup::is_table(table) && split(list).all(|name| lookup::column_number(table, &name).is_some())
 }
 
-/// Returns true if `column` contains a word or number, other than `id`, that occurs in the name of
-/// exactly one of the pair's ids.
-pub fn names_a_side(column: &str, pair: &CanonicalPair) -> bool {
-    !marks(column, pair).is_empty()
+fn split(list: &str) -> impl Iterator<Item = String> {
+    list.split(',')
+        .map(|name| name.trim().trim_matches('"').to_owned())
+}
+
+fn accepted(table: Oid) -> Vec<String> {
+    options::stored(table, ACCEPTED.name).map_or_else(Vec::new, |list| split(&list).collect())
+}
+
+/// Returns the statement for a hint that adds two columns to the option.
+pub fn call_to_accept(table: &Table, columns: [&String; 2]) -> String {
+    let list = quote_literal(&ident_list(accepted(table.oid).iter().chain(columns)));
+    format!(
+        "SELECT community_core.set_option({}, 'accepted', {list})",
+        table.literal()
+    )
+}
+
+/// Refuses ids whose names give the two people different roles, as `blocker_id` and `blocked_id` do,
+/// or the `from_person_id` and `to_person_id` of Django's `ManyToManyField("self")`.
+pub fn refuse_roles(table: &Table, pair: &CanonicalPair) {
+    let ids = [&pair.low, &pair.high];
+    let is_role = |mark: &String| {
+        DIRECTIONS.contains(&mark.as_str()) || ACTIONS.iter().any(|action| mark.starts_with(action))
+    };
+    if ids.iter().any(|id| marks(id, pair).iter().any(is_role))
+        && !accepted(table.oid).iter().any(|name| ids.contains(&name))
+    {
+        let [low, high] = ids.map(|name| quote_ident(name));
+        let call = call_to_accept(table, ids);
+        error::raise(errors::directed_ids(
+            &table.name.to_string(),
+            &low,
+            &high,
+            &call,
+        ));
+    }
+}
+
+/// Warns of a column without a twin, such as `friend_since`, whose name may or may not refer to one
+/// of the two people.
+pub fn warn_of_one_side(table: &Table, pair: &CanonicalPair) {
+    let mut sided = other_columns(table, pair);
+    sided.retain(|column| !marks(column, pair).is_empty());
+    if !sided.is_empty() {
+        errors::columns_of_one_side(&table.name.to_string(), &ident_list(&sided))
+            .report(PgLogLevel::WARNING);
+    }
 }
 
 /// Returns two of `columns` whose names differ only in the side, such as `user1_note` and
@@ -63,27 +128,13 @@ fn marks(column: &str, pair: &CanonicalPair) -> BTreeSet<String> {
 }
 
 /// Returns the columns that a swap leaves unchanged: all except the two ids and generated columns.
+/// Omits the accepted ones.
 pub fn other_columns(table: &Table, pair: &CanonicalPair) -> Vec<String> {
     let mut all = columns::all(table.oid);
     all.retain(|one| one.generated.is_none() && one.name != pair.low && one.name != pair.high);
-    all.into_iter().map(|column| column.name).collect()
-}
-
-/// Returns the columns whose meaning may depend on the order of the ids, as `status = 'pending'`
-/// does if the first person has asked. Times and keys do not, unless they are named after a side.
-pub fn directed_columns(table: &Table, pair: &CanonicalPair) -> Vec<String> {
-    let mut keys: BTreeSet<_> = table.unique_keys(None).into_iter().flatten().collect();
-    for key in constraints::foreign_keys(table.oid) {
-        keys.extend(key.column_names());
-    }
-    let is_time = |name: &str| {
-        let column = table.column(name);
-        column.is_some_and(|one| [DATEOID, TIMESTAMPOID, TIMESTAMPTZOID].contains(&one.base_type))
-    };
-
-    let mut all = other_columns(table, pair);
-    all.retain(|name| names_a_side(name, pair) || !(keys.contains(name) || is_time(name)));
-    all
+    let accepted = accepted(table.oid);
+    let names = all.into_iter().map(|column| column.name);
+    names.filter(|name| !accepted.contains(name)).collect()
 }
 
 fn words_and_numbers(name: &str) -> BTreeSet<String> {

@@ -2,9 +2,10 @@
 //!
 //! If user 7 says yes to user 3, it sets the flag `high_yes` for the pair (3, 7) in the internal
 //! side table. It does so without starting an executor where possible, and otherwise by an upsert.
-//! Only if `low_yes` is already set does it run an INSERT on the matches table. A pair's key begins
-//! with its scope columns, such as an event.
+//! If `low_yes` is already set, it inserts the match, and otherwise looks for an existing one. A
+//! pair's key begins with its scope columns, such as an event.
 
+use super::choice_sql::{ChoiceNames, insert_matches, matched_pairs};
 use super::setup::writing_matches;
 use crate::pg::catalog::{Column, columns, lookup};
 use crate::pg::context::with_settings;
@@ -33,20 +34,19 @@ pub struct SingleChoice {
 struct Chooser {
     /// An upsert that sets the chooser's flag, and returns the other person's flag.
     say_yes: Statement,
+    find_match: Statement,
     insert_match: Statement,
 }
 
 impl SingleChoice {
-    /// `side` is the side table's name, and `key` its comma-separated key columns. `insert_matches`
-    /// turns a query such as `VALUES ($1, $2)` into an INSERT on the matches table. Returns `None`
-    /// if the types of chooser and target cannot be compared.
+    /// Returns `None` if the types of chooser and target cannot be compared.
     pub fn new(
         columns: Vec<Column>,
         side_id: Option<Oid>,
-        side: &str,
-        key: &str,
-        insert_matches: impl Fn(&str) -> String,
+        names: &ChoiceNames,
     ) -> Option<SingleChoice> {
+        let side = &names.state;
+        let key = names.key.join(", ");
         let [scope @ .., chooser, target, _] = &columns[..] else {
             return None;
         };
@@ -65,10 +65,12 @@ impl SingleChoice {
             let say_yes = format!(
                 "INSERT INTO {side} ({key}, {own}) VALUES ({pair}, true) ON CONFLICT ({key}) DO UPDATE SET {own} = true RETURNING {other}"
             );
+            let statement = |sql| Statement::new(sql, &types).unpinned();
+            let pair = format!("VALUES ({pair})");
             Chooser {
-                say_yes: Statement::new(say_yes, &types).unpinned(),
-                insert_match: Statement::new(insert_matches(&format!("VALUES ({pair})")), &types)
-                    .unpinned(),
+                say_yes: statement(say_yes),
+                find_match: statement(matched_pairs(names, &pair)),
+                insert_match: statement(insert_matches(names, &pair)),
             }
         };
 
@@ -81,17 +83,10 @@ impl SingleChoice {
         })
     }
 
-    /// Returns `None` and writes nothing if the row's key or choice is NULL, or if the chooser is
-    /// the target. The caller then runs the general statement.
+    /// Returns `None` if the row's key or choice is NULL, if the chooser is the target, or if the
+    /// pair has a match without two valid yeses. The caller then runs the general statements.
     pub fn apply(&self, row: &RowSet, matches: Option<Oid>) -> Option<()> {
-        // Skip setting a safe search path if the side table can be written without an executor. The
-        // key then has only built-in types, whose operators look up no names.
-        let settings = if self.direct.is_some() {
-            &[]
-        } else {
-            SAFE_PATH
-        };
-        with_settings(settings, || {
+        with_settings(SAFE_PATH, || {
             row.with_first_row(&self.columns, |values| self.apply_values(values, matches))
         })
     }
@@ -118,22 +113,20 @@ impl SingleChoice {
         let mut other_flag = self
             .direct
             .and_then(|side| flag_upsert::set_flag(side, &pair, flag));
-        if other_flag == Some(false) {
-            return Some(());
-        }
 
         let finish_in_sql = |connection: &Connection| {
             if other_flag.is_none() {
                 connection.for_each(&statements.say_yes, key, |row| other_flag = row.get(1));
             }
-            if other_flag == Some(true) {
-                writing_matches(matches, || {
-                    connection.execute(&statements.insert_match, key)
-                });
+            if other_flag != Some(true) {
+                return (connection.execute(&statements.find_match, key) == 0).then_some(());
             }
+            writing_matches(matches, || {
+                connection.execute(&statements.insert_match, key)
+            });
+            Some(())
         };
-        with_settings(SAFE_PATH, || query::connect(finish_in_sql));
-        Some(())
+        query::connect(finish_in_sql)
     }
 }
 

@@ -10,7 +10,7 @@ use crate::pg::catalog::side_table::{self, SideTable};
 use serde::{Deserialize, Serialize};
 
 /// The argument of `canonicalize_pair`: the columns for the smaller and the larger id.
-#[derive(Clone, Default, Serialize, Deserialize)]
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct CanonicalPair {
     pub low: String,
     pub high: String,
@@ -46,6 +46,10 @@ pub struct MutualChoice {
 impl MutualChoice {
     pub fn side_name(&self, choices: &Table) -> RelationName {
         choices.name_in_schema(&self.side_schema, &self.side_tables[0])
+    }
+
+    pub fn matches_name(&self, choices: &Table) -> RelationName {
+        choices.name_in_schema(&self.schema, &self.matches)
     }
 
     pub fn side(&self, choices: &Table) -> Option<SideTable> {

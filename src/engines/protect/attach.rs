@@ -3,6 +3,7 @@
 
 use super::key_check;
 use super::spec::Protection;
+use crate::attachment::call::CallKind;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::{bypass, check, module_base, store};
 use crate::error;
@@ -17,22 +18,29 @@ pub fn parse_functions(document: Value) -> BTreeMap<String, String> {
         .unwrap_or_else(|_| error::raise(error::protect::invalid_functions(&text)))
 }
 
-/// Replaces the table's lists. On a module's table, the owner's call keeps the module's lists, and
-/// the module's call keeps the owner's.
+/// Adds `given` to the owner's earlier lists, or ends those if it has no column. A module's call
+/// replaces the module's lists. On a module's table, each of the two keeps the other's lists.
 pub fn attach(table: Oid, given: Protection) {
     catalog::require_own_table(table);
-    let complete = || {
-        let exists = |name: &str| lookup::column_number(table, name).is_some();
-        module_base::complete(table, given.clone()).for_columns(exists)
+    let call = CallKind::of::<Protection>(table, |_| true);
+    let has_columns = given.columns().next().is_some();
+    let exists = |name: &str| lookup::column_number(table, name).is_some();
+    let own = || {
+        let mut own = given.clone();
+        if has_columns && call != CallKind::Module {
+            own.inherit(&module_base::owners_part(table), |_| Vec::new());
+        }
+        own.for_columns(exists)
     };
+    let complete = |own: Protection| module_base::complete(call, table, own).for_columns(exists);
     SetupLocks::default()
-        .for_write(table, &complete())
+        .for_write(table, &complete(own()))
         .acquire();
 
-    if given.columns().next().is_some() {
-        bypass::refuse_children::<Protection>(table);
+    if has_columns {
+        bypass::refuse_children::<Protection>(call, table);
     }
-    check::require_valid(table, &given);
+    check::require_valid_in(call, table, &given);
     let mut seen = HashSet::new();
     for name in given.columns() {
         let is_reset_and_changed_by_function =
@@ -43,7 +51,10 @@ pub fn attach(table: Oid, given: Protection) {
     }
 
     // Another session may have changed the stored lists before the lock was acquired.
-    store::write(table, &complete());
+    let own = own();
+    let kept = own.columns().filter(|name| !given.lists(name));
+    check::report_kept(table, &given, kept.collect());
+    store::write(table, &complete(own));
     key_check::add_trigger(table);
 }
 

@@ -11,7 +11,8 @@
 //!
 //! An UPDATE that moves a row to another partition also fires the triggers of INSERT, which let the
 //! row pass. An INSERT keeps a `maintained` or `server` key that a stored row has, so that an upsert
-//! finds that row, and fails if the row is inserted nevertheless.
+//! finds that row, and fails if the row is inserted nevertheless. An upsert on a key that no stored
+//! row has fails too, because each repetition would insert another row with a default key.
 
 use super::notes::{self, Note};
 use super::spec::Protection;
@@ -24,7 +25,7 @@ use crate::pg::catalog::{self, lookup, triggers};
 use crate::pg::rows::column_default::{ColumnDefault, DefaultEvaluator, OwnMemory};
 use crate::pg::rows::row::{StoredColumn, TriggerTuple, is_same};
 use crate::pg::rows::upsert::WriteKind;
-use crate::pg::rows::{partition_move, unique_conflict};
+use crate::pg::rows::{conflict_target, partition_move, unique_conflict};
 use crate::pg::writer;
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, PgRelation};
@@ -225,6 +226,7 @@ impl ProtectedTable {
 
         // Keep a key with which the row conflicts, because it is then never inserted. Resetting one
         // key can end the conflict of another, so search until all remaining ones conflict.
+        let mut replaced = Vec::new();
         while !keys.is_empty() {
             let numbers: Vec<_> = keys.iter().map(|(stored, _)| stored.number).collect();
             let free = upsert::keys_without_conflict(self.tables[0], &numbers, new);
@@ -234,6 +236,10 @@ impl ProtectedTable {
                 break;
             }
             new.replace(&unknown);
+            replaced.extend(free);
+        }
+        if let Some(column) = conflict_target::sent_key(&self.tables, &replaced) {
+            error::raise(errors::unknown_key(&column, &self.name));
         }
 
         let keys: Vec<_> = keys.into_iter().map(|(stored, _)| stored).collect();

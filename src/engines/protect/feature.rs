@@ -10,7 +10,7 @@ use crate::attachment::literal::{document, text_array};
 use crate::attachment::names::NameResolver;
 use crate::attachment::problem::{ProblemCollector, ProblemLevel};
 use crate::attachment::table::Table;
-use crate::attachment::trigger::TriggerDefinition;
+use crate::attachment::trigger::{self, TriggerDefinition};
 use crate::pg::query::{self, Snapshot};
 use crate::pg::writer;
 
@@ -113,7 +113,12 @@ impl FeatureHooks for Protection {
 
     /// An attached partition can bring triggers of its own.
     fn after_ddl(&self, table: &Table) {
-        order::add_first_trigger(table.oid);
+        trigger::add_copy(
+            table.oid,
+            TRIGGER,
+            FIRST_TRIGGER,
+            order::needs_first_trigger,
+        );
         if !writer::has_settings_of_dump() {
             key_check::add_trigger(table.oid);
         }

@@ -6,25 +6,17 @@
 //! first, and `_protect_columns` then does nothing. It stays because modules are compared by name.
 
 use super::key_check;
-use super::spec::Protection;
-use crate::attachment::{module_script, store};
-use crate::pg::catalog::alter::{self, TriggerCopy};
+use crate::attachment::{module_script, trigger};
 use crate::pg::catalog::{lookup, triggers};
-use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
-use crate::pg::writer;
-use crate::settings;
 use pgrx::pg_sys::Oid;
 
 pub const TRIGGER: &str = "_protect_columns";
 pub const FIRST_TRIGGER: &str = "!protect_columns";
 
-fn names_in_family(table: Oid) -> Vec<String> {
-    triggers::names_before_writes(&[vec![table], lookup::partitions(table)].concat())
-}
-
 /// Also returns true if the table has [`FIRST_TRIGGER`] already, whose argument must stay current.
 pub fn needs_first_trigger(table: Oid) -> bool {
-    names_in_family(table).iter().any(|name| **name < *TRIGGER)
+    let names = triggers::names_before_writes(&[vec![table], lookup::partitions(table)].concat());
+    names.iter().any(|name| **name < *TRIGGER)
 }
 
 /// Checks whether the trigger `name` leaves its work to an enabled [`FIRST_TRIGGER`].
@@ -33,35 +25,10 @@ pub fn is_superseded(name: &str, table: Oid) -> bool {
     name == TRIGGER && triggers::on(&[table]).iter().any(is_first)
 }
 
-/// Runs after CREATE TRIGGER and ALTER TRIGGER … RENAME. A dump has the added triggers itself.
-pub fn follow_named_trigger(table: Oid, name: &str) {
-    if !settings::follows_ddl() || writer::has_settings_of_dump() {
-        return;
-    }
-    for table in [vec![table], lookup::ancestors(table)].concat() {
-        if name < TRIGGER {
-            add_first_trigger(table);
-        }
-        if !module_script::is_running() {
-            key_check::add_trigger(table);
-        }
-    }
-}
-
-/// Adds [`FIRST_TRIGGER`] if the table is protected and needs it.
-pub fn add_first_trigger(table: Oid) {
-    let all = store::attachments::<Protection>(table);
-    let own: Vec<_> = all.iter().flat_map(|one| &one.triggers).collect();
-    let Some(model) = own
-        .iter()
-        .find(|one| one.name == TRIGGER && !one.is_inherited)
-    else {
-        return;
-    };
-
-    if own.iter().all(|one| one.name != FIRST_TRIGGER) && needs_first_trigger(table) {
-        with_settings(&[SAFE_SEARCH_PATH], || {
-            alter::copy_trigger(model.oid, table, TriggerCopy::Named(FIRST_TRIGGER))
-        });
+/// Adds the triggers that a protected table needs because of the application's triggers.
+pub fn add_needed_triggers(table: Oid) {
+    trigger::add_copy(table, TRIGGER, FIRST_TRIGGER, needs_first_trigger);
+    if !module_script::is_running() {
+        key_check::add_trigger(table);
     }
 }

@@ -380,16 +380,7 @@ pub fn apply(
             outcome.failure = Some(failure);
         }
 
-        let log = [
-            policy
-                .spec
-                .log_schema
-                .as_deref()
-                .unwrap_or(&table.namespace()),
-            &policy.spec.log,
-        ]
-        .map(quote_ident)
-        .join(".");
+        let log = policy.spec.log_name(&Table::existing(table.oid())).to_string();
         let is_idle = outcome.last.is_none() && outcome.failure.is_none();
         if is_idle && idle::is_logged(&log, policy, cutoff) {
             return outcome;

@@ -7,18 +7,19 @@ use super::batch::{self, Batch};
 use super::policy::{Policy, all, cascades_to_itself, open, trigger_path, with_fixed_settings};
 use super::spec::{LOG_COLUMNS, Retention, TRIGGER_PREFIX};
 use super::timestamps;
+use crate::attachment::call::CallKind;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
-use crate::attachment::{check, module_script, side_tables, store, stored_rules};
+use crate::attachment::{check, side_tables, store};
 use crate::error::{self, retention as errors};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal};
+use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked};
 use crate::pg::trees::expression::Expression;
-use crate::pg::{query, writer};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 use serde_json::Value;
@@ -27,14 +28,14 @@ use std::collections::BTreeMap;
 const DEFAULT_LOG: &str = "retention_log";
 
 /// Creates or replaces a policy, and returns its name. `columns` is the caller's JSON argument,
-/// such as `["address"]`, from which `spec.columns` is filled. `may_lack_unit` says that the period
-/// looks like a number of seconds.
+/// such as `["address"]`, from which `spec.columns` is filled. `may_be_misread` says that the period
+/// looks like a mistaken number of seconds or minutes.
 pub fn create(
     table: pg_sys::Oid,
     mut spec: Retention,
     columns: Option<Value>,
     name: Option<&str>,
-    may_lack_unit: bool,
+    may_be_misread: bool,
 ) -> String {
     let relation = open(table, pg_sys::AccessShareLock);
     let table_name = qualified_name(&relation);
@@ -51,12 +52,15 @@ pub fn create(
     let replaced = replaced_by(table, &spec);
     timestamps::refuse_if_new(&Table::existing(table), &spec, &replaced);
 
-    let earlier = predecessors(&Table::existing(table), &spec, &replaced);
-    let is_users_call = !module_script::is_running() && !writer::is_restore(owner);
-    spec.erases_log = earlier.first().map_or(is_users_call, |old| old.erases_log);
-    if is_users_call {
-        if may_lack_unit && earlier.iter().all(|old| old.keep != spec.keep) {
-            error::raise(errors::keep_without_unit(&spec.keep));
+    let mut earlier = store::definitions::<Retention>(table);
+    earlier.retain(|old| spec.replaces(old));
+    let call = CallKind::new(table, || !earlier.is_empty());
+    spec.erases_log = earlier
+        .first()
+        .map_or(call == CallKind::New, |old| old.erases_log);
+    if matches!(call, CallKind::New | CallKind::Repeated) {
+        if may_be_misread && earlier.iter().all(|old| old.keep != spec.keep) {
+            error::raise(errors::misread_keep(&spec.keep));
         }
         refuse_to_end(&relation, &spec, &replaced);
         if spec.summary.is_some()
@@ -66,7 +70,7 @@ pub fn create(
             error::raise(errors::summary_misses_cascade(&table_name));
         }
     }
-    if spec.deletes_rows() {
+    if spec.deletes_rows() && call != CallKind::Module {
         warn_of_cascades(table, &table_name);
     }
 
@@ -76,9 +80,8 @@ pub fn create(
         spec,
     };
     let work = || {
-        let schema = policy.spec.log_schema.as_deref();
-        make_log(schema.unwrap_or(&relation.namespace()), &policy, owner);
-        check::require_valid(table, &policy.spec);
+        make_log(&policy, owner);
+        check::require_valid_in(call, table, &policy.spec);
         let now = pgrx::datum::datetime_support::now();
         Batch::of(&relation, &policy, policy.cutoff(now)).require_plannable();
 
@@ -100,18 +103,9 @@ pub fn create(
     policy.spec.name
 }
 
-/// Returns the existing policies that `spec` replaces: the one with its name and, if the caller
-/// named neither, any with the same action and age column.
 fn replaced_by(table: pg_sys::Oid, spec: &Retention) -> Vec<Policy> {
     let mut replaced = all(Some(table));
-    // The policy `delete_made_at` keeps that name when `made_at` is renamed to `created_at`.
-    // Compare action and column, so that repeating the call with `created_at` still replaces it.
-    let is_same = |old: &Retention| {
-        !old.is_named
-            && !spec.is_named
-            && (&old.action, &old.age_column) == (&spec.action, &spec.age_column)
-    };
-    replaced.retain(|old| old.spec.name == spec.name || is_same(&old.spec));
+    replaced.retain(|old| spec.replaces(&old.spec));
     replaced
 }
 
@@ -124,7 +118,7 @@ fn lock_for_create(table: &Table, spec: &Retention) {
             locks = locks.for_removal(table.oid, &old.spec);
         }
     }
-    if let Some(log) = Table::named(&table.name_in_schema(&spec.log_schema, &spec.log))
+    if let Some(log) = Table::named(&spec.log_name(table))
         && log.owner == table.owner
     {
         locks = locks
@@ -170,17 +164,6 @@ pub(super) fn policy_name(given: Option<&str>, spec: &Retention) -> String {
     }
 }
 
-/// Returns the earlier definitions of the policy: those that it replaces, or else the one that a
-/// migration has lost, which the call repairs.
-fn predecessors(table: &Table, spec: &Retention, replaced: &[Policy]) -> Vec<Retention> {
-    if !replaced.is_empty() {
-        return replaced.iter().map(|old| old.spec.clone()).collect();
-    }
-    let mut lost = stored_rules::definitions_named::<Retention>(&table.name, &spec.name);
-    lost.truncate(1);
-    lost
-}
-
 fn treats_same_values(table: &PgRelation, one: &Retention, other: &Retention) -> bool {
     // A stored condition has the casts that its columns needed then, as from `varchar` to `text`.
     let simplified = |spec: &Retention| {
@@ -221,7 +204,7 @@ fn warn_of_cascades(table: pg_sys::Oid, name: &str) {
         .collect();
     reached.sort();
     reached.dedup();
-    if !reached.is_empty() && !module_script::is_running() {
+    if !reached.is_empty() {
         errors::cascades(name, &reached.join(", ")).report(PgLogLevel::WARNING);
     }
 }
@@ -284,10 +267,10 @@ fn expressions(
 
 /// Creates the log unless it exists, and makes it an append-only audit log. Rejects an existing
 /// table that has a different owner or lacks one of the required columns.
-fn make_log(schema: &str, policy: &Policy, owner: pg_sys::Oid) {
-    let log = &policy.spec.log;
-    let name = format!("{}.{}", quote_ident(schema), quote_ident(log));
-    match catalog::find(schema, log) {
+fn make_log(policy: &Policy, owner: pg_sys::Oid) {
+    let log = policy.spec.log_name(&Table::existing(policy.table));
+    let name = log.to_string();
+    match log.find() {
         Some(oid) => {
             let lock = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
             if catalog::owner(&catalog::open_table(oid, lock)) != owner {
@@ -311,7 +294,7 @@ fn make_log(schema: &str, policy: &Policy, owner: pg_sys::Oid) {
              ALTER TABLE {name} ENABLE ROW LEVEL SECURITY;
              REVOKE ALL ON {name} FROM PUBLIC, anon, authenticated, service_role;
              COMMENT ON TABLE {name} IS 'The work of retention policies, one row per batch. failure: why rows stayed, or why the policy failed.'",
-            quote_ident(&format!("{log}_pkey"))
+            quote_ident(&format!("{}_pkey", log.relation))
         )),
     }
 

@@ -12,6 +12,7 @@
 //! In the generated SQL, `l` is an entry (a row of the log), `image` is its old or new row as
 //! `jsonb`, and `t` is a row of the audited table.
 
+use super::log_copies::{ERASE_LOG, logs_changes_only};
 use super::policy::{self, Policy, with_fixed_settings};
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
@@ -144,7 +145,16 @@ fn search(table: Oid, policies: &[&Policy]) -> Option<Finding> {
             table.name
         );
         let erase = format!("SELECT sum({call}) FROM ({all}) k (key, entries)");
-        Some(Finding::warning(&table.name, detail).with_fix(Fix::repair("to erase them", erase)))
+        let clears_columns = policies.iter().any(|one| !one.spec.deletes_rows());
+        let is_requested = ERASE_LOG
+            .value(table.oid)
+            .is_some_and(|value| value == "on");
+        let fix = if clears_columns && !is_requested && !logs_changes_only(table.oid) {
+            Fix::choice("to erase them with the whole history of their rows", erase)
+        } else {
+            Fix::repair("to erase them", erase)
+        };
+        Some(Finding::warning(&table.name, detail).with_fix(fix))
     })
 }
 

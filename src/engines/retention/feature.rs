@@ -5,11 +5,11 @@ use super::create::policy_name;
 use super::log_copies::ERASE_LOG;
 use super::policy::{cascades_to_itself, trigger_path};
 use super::spec::{LOG_COLUMNS, Retention, TRIGGER_PREFIX};
+use crate::attachment::call::CallKind;
 use crate::attachment::feature::{
     CascadeAction, Engine, FeatureHooks, FeatureSpec, RelationPattern,
 };
 use crate::attachment::literal::{document, nullable};
-use crate::attachment::module_script;
 use crate::attachment::names::NameResolver;
 use crate::attachment::names::parse_expression;
 use crate::attachment::problem::{ProblemCollector, ProblemLevel, accepts_type};
@@ -19,8 +19,8 @@ use crate::error::retention as errors;
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::{self, quote_literal};
 use crate::pg::owner_rights::as_owner;
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
-use crate::pg::{query, writer};
 use pgrx::pg_sys::{DATEOID, TIMESTAMPOID, TIMESTAMPTZOID};
 
 const FUNCTION: &str = "retention_policy";
@@ -66,7 +66,7 @@ impl FeatureSpec for Retention {
             check.refuse(errors::not_an_age(&age.table, &age.name, &age.type_name));
         }
 
-        let log = Table::named(&table.name_in_schema(&self.log_schema, &self.log))?;
+        let log = Table::named(&self.log_name(table))?;
         check.expect_insert_privilege(&log);
         check.expect_insertable(&log, &LOG_COLUMNS);
 
@@ -142,7 +142,7 @@ impl FeatureHooks for Retention {
     /// schema tools do with unknown tables. It is then suspended and reported by `status()`, so
     /// that expired rows do not accumulate unnoticed.
     fn on_cascade(&self, table: &Table) -> CascadeAction {
-        match table.name_in_schema(&self.log_schema, &self.log).find() {
+        match self.log_name(table).find() {
             None => CascadeAction::Suspend,
             Some(_) => CascadeAction::Detach,
         }
@@ -155,10 +155,10 @@ impl Retention {
         // accepted. `create` refuses a new policy itself.
         if !check.is_creating && cascades_to_itself(check.table.oid) {
             let refusal = errors::summary_misses_cascade(&check.table.name.to_string());
-            if writer::is_restore(check.table.owner) || module_script::is_running() {
-                check.add_message(refusal.message().to_owned(), ProblemLevel::Warns);
-            } else {
+            if CallKind::new(check.table.oid, || false) == CallKind::New {
                 check.refuse(refusal);
+            } else {
+                check.add_message(refusal.message().to_owned(), ProblemLevel::Warns);
             }
         }
 

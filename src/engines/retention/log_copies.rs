@@ -8,7 +8,7 @@
 
 use super::policy::Policy;
 use super::spec::Retention;
-use crate::attachment::options::OptionDefinition;
+use crate::attachment::options::{self, OptionDefinition};
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::{AuditedTable, live, row_key};
@@ -27,7 +27,7 @@ pub const ERASE_LOG: OptionDefinition = OptionDefinition {
     name: "erase_log",
     accepts: "on or off",
     default: None,
-    description: "With on, the table's retention policies erase each processed row's whole history from the audit log, and with off nothing. Without the option, a policy erases the entries that have its expired values, unless a module or a release before 0.14.0 created it.",
+    description: "With on, the table's retention policies erase each processed row's whole history from the audit log, and with off nothing. Without the option, a policy erases the entries that have its expired values, unless a module or a release before 0.14.0 created it, or it clears or anonymizes columns and the log records whole rows.",
     applies: store::has::<Retention>,
     parse: |value| match value.trim().to_lowercase().as_str() {
         "on" | "true" | "yes" | "1" => Some("on".to_owned()),
@@ -115,7 +115,13 @@ impl LogCopies {
     pub fn of(policy: &Policy) -> LogCopies {
         let option = ERASE_LOG.value(policy.table);
         let is_default = option.is_none();
-        if !option.map_or(policy.spec.erases_log, |value| value == "on") {
+        // In a log of whole rows, each entry of an account contains its `ip`. Erasing them would
+        // also erase who changed the account's role.
+        let erases_by_default = || {
+            policy.spec.erases_log
+                && (policy.spec.deletes_rows() || logs_changes_only(policy.table))
+        };
+        if !option.map_or_else(erases_by_default, |value| value == "on") {
             return LogCopies::default();
         }
 
@@ -204,6 +210,13 @@ impl LogCopies {
         }
         reached
     }
+}
+
+/// Checks whether the audit entry of an UPDATE has only the changed columns. A partition has the
+/// option `record` of its partitioned table.
+pub fn logs_changes_only(table: Oid) -> bool {
+    let mut family = lookup::ancestors(table).into_iter().chain([table]);
+    family.any(|one| options::stored(one, "record").as_deref() == Some("changes"))
 }
 
 /// Returns the primary keys of the rows with these locators. A row that has since been updated or

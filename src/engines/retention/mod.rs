@@ -36,6 +36,7 @@ use std::collections::BTreeMap;
 
 /// In microseconds.
 const MINUTE: i64 = 60_000_000;
+const HOUR: i64 = 60 * MINUTE;
 
 #[pg_extern]
 fn create_retention_policy(
@@ -58,8 +59,13 @@ fn create_retention_policy(
     if months.min(days) < 0 || micros < 0 || (months, days, micros) == (0, 0, 0) {
         error::raise(errors::keep_nothing(&keep));
     }
-    // PostgreSQL reads `'30'` and `'3650'` as seconds.
-    let may_lack_unit = (months, days) == (0, 0) && (micros < 10 * MINUTE || micros % MINUTE != 0);
+    // PostgreSQL reads `'3650'` as seconds, and the `m` of `'12m'` or `'1y 6m'` as minutes. Rails
+    // writes a year as 31,556,952 seconds, which is no whole number of minutes.
+    let may_be_misread = days == 0
+        && match months {
+            0 => micros < HOUR || micros < 24 * HOUR && micros % MINUTE != 0,
+            _ => (MINUTE..HOUR).contains(&micros),
+        };
 
     let spec = Retention {
         name: String::new(),
@@ -80,7 +86,7 @@ fn create_retention_policy(
         spec,
         columns,
         name.0.as_deref(),
-        may_lack_unit,
+        may_be_misread,
     )
 }
 

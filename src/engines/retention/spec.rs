@@ -1,5 +1,7 @@
 //! The definition of a retention policy, which is stored as the JSON argument of a trigger.
 
+use crate::attachment::table::Table;
+use crate::pg::catalog::lookup::RelationName;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -52,6 +54,20 @@ pub struct Retention {
 }
 
 impl Retention {
+    pub fn log_name(&self, table: &Table) -> RelationName {
+        table.name_in_schema(&self.log_schema, &self.log)
+    }
+
+    /// Checks whether `old` has this policy's name or, if the caller named neither, its action and
+    /// age column. `delete_made_at` keeps that name when `made_at` is renamed to `created_at`, and a
+    /// call with `created_at` must still replace it.
+    pub fn replaces(&self, old: &Retention) -> bool {
+        old.name == self.name
+            || !old.is_named
+                && !self.is_named
+                && (&old.action, &old.age_column) == (&self.action, &self.age_column)
+    }
+
     /// Returns true for the actions `delete` and `summarize`.
     pub fn deletes_rows(&self) -> bool {
         self.columns.is_empty() || self.summary.is_some()

@@ -2,12 +2,12 @@
 //! them to migrations. [`Rollups`] is the trigger argument on a child table such as `likes`, and
 //! [`Children`] the one on a parent table such as `posts`.
 
-use super::registry;
 use super::repair::{inspect, partition_rows};
 use super::resolve::find_table;
 use super::setup::{attach, checks};
-use super::spec::{CHILD, Children, PARENT, PROTECT, Rollup, Rollups};
+use super::spec::{CHILD, Children, FIRST, PARENT, PROTECT, Rollup, Rollups};
 use super::write::levels;
+use super::{order, registry};
 use crate::attachment::feature::{
     DdlChange, DerivedData, Engine, FeatureHooks, FeatureSpec, UnseenChange,
 };
@@ -209,11 +209,9 @@ impl FeatureSpec for Children {
             PARENT,
         )];
         if self.protect {
-            triggers.push(TriggerDefinition::per_row(
-                PROTECT,
-                "BEFORE INSERT OR UPDATE",
-                PARENT,
-            ));
+            let before = |name| TriggerDefinition::per_row(name, "BEFORE INSERT OR UPDATE", PARENT);
+            triggers.push(before(PROTECT));
+            triggers.push(before(FIRST).only_if(order::needs_first_trigger));
         }
         triggers
     }
@@ -251,6 +249,11 @@ impl FeatureHooks for Children {
         registry::children_of(table.oid)
             .into_iter()
             .for_each(levels::flush);
+    }
+
+    /// An attached partition can bring triggers of its own.
+    fn after_ddl(&self, table: &Table) {
+        order::add_first_trigger(table.oid);
     }
 
     /// Recounts the parent rows in attached partitions, or returns false to request a recount of

@@ -34,7 +34,8 @@
 //!
 //! The parent table's row triggers are in [`write::new_parent`]. One discards the application's
 //! writes to rollup columns with the option `protect`. The other requests a recount of a parent row
-//! that is new or has a new key, if its values may be wrong.
+//! that is new or has a new key, if its values may be wrong. [`order`] and [`intended`] keep the
+//! application's own triggers from seeing or storing a wrong value.
 //!
 //! # Copies
 //!
@@ -70,6 +71,8 @@
 
 mod collations;
 mod feature;
+mod intended;
+pub mod order;
 pub mod queries;
 mod registry;
 pub mod repair;

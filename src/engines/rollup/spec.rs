@@ -17,6 +17,9 @@ pub const PARENT: &str = "maintain_new_parent";
 /// Triggers fire in name order, so the prefix lets it also override the application's triggers.
 pub const PROTECT: &str = "zz_protect_rollups";
 
+/// The copy of [`PROTECT`] that fires before the application's triggers. See [`super::order`].
+pub const FIRST: &str = "!protect_rollups";
+
 /// Set on each rollup column that has no comment. It survives DROP EXTENSION … CASCADE, so
 /// `status()` can later report the columns that have lost their triggers.
 pub const COUNTER_COMMENT: &str = "Maintained by community_core.";

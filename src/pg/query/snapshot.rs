@@ -86,6 +86,9 @@ impl Snapshot {
 pub struct WriteMark(pg_sys::CommandId);
 
 impl WriteMark {
+    /// Precedes all writes of the transaction, whose first command has the id 0.
+    pub const TRANSACTION_START: WriteMark = WriteMark(0);
+
     pub fn now() -> WriteMark {
         // SAFETY: a transaction is running. After the increment, all earlier writes have a lower
         // command id than the current one, and no later write has.

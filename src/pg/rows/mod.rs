@@ -13,6 +13,7 @@ pub mod changed_rows;
 pub mod check;
 pub mod column_default;
 pub mod column_order;
+pub mod conflict_target;
 pub mod jsonb_argument;
 pub mod jsonb_extent;
 pub mod jsonb_format;

@@ -14,6 +14,10 @@ pub struct StoredColumn {
     pub length: i16,
 }
 
+/// Copies of some values of a row, which outlive that row.
+#[derive(Default)]
+pub struct SavedValues(Vec<(StoredColumn, Vec<u8>)>);
+
 pub struct TriggerTuple<'a> {
     pub(super) tuple: pg_sys::HeapTuple,
     pub(super) relation: &'a pg_sys::RelationData,
@@ -113,6 +117,39 @@ impl<'a> TriggerTuple<'a> {
                 nulls.as_mut_ptr(),
             )
         };
+    }
+
+    pub fn save(&self, columns: &[StoredColumn]) -> SavedValues {
+        let serialize = |&column: &StoredColumn| {
+            let value = self.value(column);
+            let is_null = value.is_none();
+            let datum = value.unwrap_or(pg_sys::Datum::null());
+            let length = column.length.into();
+            // SAFETY: the value has the column's type, and datumSerialize writes exactly the
+            // estimated number of bytes.
+            unsafe {
+                let size = pg_sys::datumEstimateSpace(datum, is_null, column.by_value, length);
+                let mut bytes = vec![0_u8; size];
+                let mut position = bytes.as_mut_ptr().cast();
+                pg_sys::datumSerialize(datum, is_null, column.by_value, length, &mut position);
+                (column, bytes)
+            }
+        };
+        SavedValues(columns.iter().map(serialize).collect())
+    }
+
+    /// Replaces the saved columns that differ. They must come from a row of the same table.
+    pub fn restore(&mut self, saved: &SavedValues) {
+        let deserialize = |(column, bytes): &(StoredColumn, Vec<u8>)| {
+            let mut position = bytes.as_ptr().cast_mut().cast();
+            let mut is_null = false;
+            // SAFETY: datumSerialize has written the bytes, which datumRestore only reads.
+            let value = unsafe { pg_sys::datumRestore(&mut position, &mut is_null) };
+            (*column, (!is_null).then_some(value))
+        };
+        let mut values: Vec<_> = saved.0.iter().map(deserialize).collect();
+        values.retain(|(column, value)| !is_same(*column, self.value(*column), *value));
+        self.replace(&values);
     }
 
     /// Returns the row in the form in which a trigger returns it.

@@ -52,7 +52,7 @@ pub fn key_columns(table: &PgRelation) -> Vec<i16> {
 ///
 /// # Safety
 /// `index` is an open index.
-unsafe fn columns_of_key(index: pg_sys::Relation) -> Vec<i16> {
+pub(super) unsafe fn columns_of_key(index: pg_sys::Relation) -> Vec<i16> {
     // SAFETY: `indkey` has an element for each key column, which is 0 for an expression. The
     // expressions are over one relation, whose number is 1.
     unsafe {

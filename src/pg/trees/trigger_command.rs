@@ -74,20 +74,26 @@ impl TriggerCommand {
     }
 }
 
-/// Returns the table and the trigger's new name after CREATE TRIGGER or ALTER TRIGGER … RENAME.
-pub fn named_trigger(event: &DdlEvent) -> Option<(Oid, String)> {
+/// Returns the table of a CREATE TRIGGER or ALTER TRIGGER … RENAME.
+pub fn table_of_named_trigger(event: &DdlEvent) -> Option<Oid> {
     let node = event.tree();
-    // SAFETY: each tag is passed with its struct. Both statements have a relation and a
-    // NUL-terminated name.
+    // SAFETY: each tag is passed with its struct. Both statements have a relation.
     unsafe {
-        let (table, name) = match cast::<pg_sys::CreateTrigStmt>(node, NodeTag::T_CreateTrigStmt) {
-            Some(create) => (create.relation, create.trigname),
-            None => cast::<pg_sys::RenameStmt>(node, NodeTag::T_RenameStmt)
-                .filter(|rename| rename.renameType == pg_sys::ObjectType::OBJECT_TRIGGER)
-                .map(|rename| (rename.relation, rename.newname))?,
+        let table = match cast::<pg_sys::CreateTrigStmt>(node, NodeTag::T_CreateTrigStmt) {
+            Some(create) => create.relation,
+            None => {
+                cast::<pg_sys::RenameStmt>(node, NodeTag::T_RenameStmt)
+                    .filter(|rename| rename.renameType == pg_sys::ObjectType::OBJECT_TRIGGER)?
+                    .relation
+            }
         };
-        let table = pg_sys::RangeVarGetRelidExtended(table, 0, 0, None, std::ptr::null_mut());
-        Some((table, text(name)?))
+        Some(pg_sys::RangeVarGetRelidExtended(
+            table,
+            0,
+            0,
+            None,
+            std::ptr::null_mut(),
+        ))
     }
 }
 

@@ -16,7 +16,9 @@ SELECT create_canonical_pair('both_ways', 'blocked_1', 'blocked_2');
 \set call 'SELECT community_core.create_canonical_pair(''friends'', ''sender'', ''receiver'')'
 \set said `psql -qXAt -c :'call' 2>&1`
 SELECT test.equal(sender, 7, :'said') FROM friends;
-SELECT substring(:'said' FROM 'SET CONSTRAINTS.*') \gexec
+SELECT substring(:'said' FROM 'SELECT community_core.set_option.*') \gexec
+\set said `psql -qXAt -c :'call' 2>&1`
+SELECT substring(:'said' FROM 'UPDATE .*') \gexec
 :call;
 INSERT INTO friends VALUES (9, 4);
 SELECT test.equal(array_agg(sender ORDER BY sender), '{3,4}', 'senders after the hint') FROM friends;

@@ -1,15 +1,14 @@
 -- modules: none
 -- create_canonical_pair is called on two tables. One looks like Django's symmetrical many-to-many
--- table, which stores both directions, and the other has an extra column.
+-- table, which stores both directions, and the other has an extra column and no rows.
 CREATE TABLE person_friends (id serial PRIMARY KEY, from_person_id int, to_person_id int, UNIQUE (from_person_id, to_person_id));
 CREATE TABLE friendships (LIKE person_friends INCLUDING ALL, since date);
-\set said `psql -qXAt -c "SELECT community_core.create_canonical_pair('friendships', 'from_person_id', 'to_person_id')" 2>&1`
-SELECT test.equal(:'said', '', 'a model of the application has no warning');
-INSERT INTO person_friends (from_person_id, to_person_id) VALUES (4, 9);
+SELECT test.fails($$SELECT community_core.create_canonical_pair('friendships', 'from_person_id', 'to_person_id')$$, '42P16', 'who acted on whom');
+INSERT INTO person_friends (from_person_id, to_person_id) VALUES (9, 4);
 \set call 'SELECT community_core.create_canonical_pair(''person_friends'', ''to_person_id'', ''from_person_id'')'
 SELECT test.fails(:'call', '42P16', 'symmetrical');
 \set said `psql -qXAt -c :'call' 2>&1`
-SELECT substring(:'said' FROM 'ALTER TABLE.*') \gexec
+SELECT substring(:'said' FROM 'SELECT community_core.set_option.*') \gexec
 SET client_min_messages = error;
 :call;
 INSERT INTO person_friends (from_person_id, to_person_id) VALUES (4, 9) ON CONFLICT DO NOTHING;

@@ -14,6 +14,7 @@ CREATE FUNCTION act(x int, y int, action float8) RETURNS void LANGUAGE plpgsql A
 DECLARE
     says_yes boolean := EXISTS (SELECT FROM likes WHERE (who, whom, yes) = (x, y, true));
     pair int[] := ARRAY[least(x, y), greatest(x, y)];
+    had_match boolean;
 BEGIN
     IF action < 0.5 THEN
         INSERT INTO likes VALUES (x, y, true) ON CONFLICT (who, whom) DO UPDATE SET yes = true;
@@ -21,17 +22,25 @@ BEGIN
             INSERT INTO fresh VALUES (x, y);
             INSERT INTO expected SELECT pair[1], pair[2] FROM fresh WHERE (who, whom) = (y, x) ON CONFLICT DO NOTHING;
         END IF;
-    ELSIF action < 0.75 THEN
-        IF action < 0.62 THEN
+    ELSIF action < 0.7 THEN
+        IF action < 0.6 THEN
             DELETE FROM likes WHERE (who, whom) = (x, y);
         ELSE
             UPDATE likes SET yes = false WHERE (who, whom) = (x, y);
         END IF;
         DELETE FROM fresh WHERE (who, whom) = (x, y);
+    ELSIF action < 0.8 THEN
+        -- The person withdraws and unmatches in one transaction, in either order.
+        DELETE FROM matches WHERE ARRAY[a, b] = pair AND action < 0.75;
+        UPDATE likes SET yes = false WHERE (who, whom) = (x, y);
+        DELETE FROM matches WHERE ARRAY[a, b] = pair;
+        DELETE FROM expected WHERE ARRAY[a, b] = pair;
+        had_match := FOUND;
+        DELETE FROM fresh WHERE (who, whom) = (x, y) OR had_match AND NOT says_yes AND ARRAY[who, whom] <@ pair;
     ELSIF action < 0.96 THEN
         DELETE FROM matches WHERE ARRAY[a, b] = pair;
         DELETE FROM expected WHERE ARRAY[a, b] = pair;
-        IF (SELECT count(*) FROM fresh WHERE ARRAY[who, whom] <@ pair) = 2 THEN
+        IF FOUND THEN
             DELETE FROM fresh WHERE ARRAY[who, whom] <@ pair;
             PERFORM nextval('spent_yeses');
         END IF;
@@ -64,12 +73,25 @@ SELECT test.equal(count(*), 0, 'matches after the migration') FROM matches;
 SELECT rebuild_mutual_choice('likes', make_matches => true);
 SELECT test.equal(count(*), 1, 'matches on request') FROM matches;
 
--- A withdrawal that has waited for the other person's yes finds the new match, and spends nothing.
+-- A withdrawal that has waited for the other person's yes finds the new match. That is deleted in
+-- a later transaction, so the person who withdrew cannot renew it alone.
 INSERT INTO likes VALUES (3, 4, true);
 CALL test.race('INSERT INTO likes VALUES (4, 3, true)', 'DELETE FROM likes WHERE who = 3');
 DELETE FROM matches;
 INSERT INTO likes VALUES (3, 4, true);
-SELECT test.equal(count(*), 1, 'matches after the person who withdrew has said yes again') FROM matches;
+SELECT test.equal(count(*), 0, 'matches after the person who withdrew has said yes again') FROM matches;
+
+-- Rolling back to a savepoint takes back the deletion of the match.
+INSERT INTO likes VALUES (5, 6, true), (6, 5, true);
+BEGIN;
+DELETE FROM likes WHERE who = 5;
+SAVEPOINT unmatch;
+DELETE FROM matches;
+ROLLBACK TO unmatch;
+COMMIT;
+DELETE FROM matches;
+INSERT INTO likes VALUES (5, 6, true);
+SELECT test.equal(count(*), 0, 'matches after the savepoint') FROM matches;
 
 -- A withdrawal succeeds although the matches cannot be read.
 SET community_core.follow_ddl = off;

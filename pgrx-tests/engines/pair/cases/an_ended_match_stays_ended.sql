@@ -20,3 +20,12 @@ ALTER TABLE likes ALTER yes TYPE boolean USING yes IS NOT FALSE;
 SELECT test.equal(matched(), '{3, 4}', 'and so does a migration');
 SELECT community_core.rebuild_mutual_choice('likes', make_matches => true);
 SELECT test.equal(matched(), '{2, 3, 4}', 'people matched after the rebuild');
+
+-- The feature is dropped and created again after one of several matches has ended.
+DELETE FROM matches WHERE b = 3;
+SELECT community_core.drop_mutual_choice('likes');
+\set said `psql -qXAt -c "SELECT community_core.create_mutual_choice('likes', '{}', 'who', 'whom', 'yes', 'matches')" 2>&1`
+EXECUTE attach;
+SELECT test.equal(matched(), '{2, 4}', 'people matched after the feature was created again');
+SELECT substring(:'said' FROM 'SELECT community_core.rebuild.*') \gexec
+SELECT test.equal(matched(), '{2, 3, 4}', 'people matched after the hint');

@@ -21,5 +21,7 @@ $$;
 DELETE FROM links WHERE a = 2;
 SELECT test.fails($$SELECT community_core.create_canonical_pair('links', 'a', 'b')$$, '23514', 'themselves.*SELECT');
 DELETE FROM links WHERE a = 3;
+SELECT test.fails($$SELECT community_core.create_canonical_pair('links', 'a', 'b')$$, '55000', 'larger id first.*UPDATE');
+UPDATE links SET a = b, b = a WHERE b < a;
 SELECT community_core.create_canonical_pair('links', 'a', 'b');
 SELECT test.equal(count(*), 3, 'ordered rows') FROM links WHERE a < b;

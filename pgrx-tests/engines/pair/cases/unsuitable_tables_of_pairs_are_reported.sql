@@ -4,7 +4,7 @@
 CREATE TABLE users (id integer PRIMARY KEY);
 CREATE TABLE chats (id serial PRIMARY KEY, a integer REFERENCES users ON DELETE SET NULL, b integer REFERENCES users DEFERRABLE INITIALLY DEFERRED);
 INSERT INTO users VALUES (1), (2);
-INSERT INTO chats (a, b) VALUES (2, 1), (2, NULL);
+INSERT INTO chats (a, b) VALUES (1, 2), (2, NULL);
 SELECT community_core.create_canonical_pair('chats', 'a', 'b');
 CREATE VIEW remedy AS SELECT hint FROM community_core.status() WHERE check_name = 'attachment' AND level <> 'ok';
 SELECT test.equal((TABLE remedy), 'ALTER TABLE public.chats ADD UNIQUE (a, b)');

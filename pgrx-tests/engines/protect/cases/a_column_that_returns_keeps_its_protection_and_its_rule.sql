@@ -23,8 +23,13 @@ SELECT format('ALTER TABLE members RENAME %s TO old_%1$s', name), format('ALTER 
 FROM (VALUES ('is_admin', 'boolean'), ('stage', 'int'), ('email', 'text')) AS columns (name, type) \gexec
 CALL expect_rules();
 
--- A repeated call forgets the former names.
+-- A repeated call keeps the former names, and removing the protection forgets them.
 ALTER TABLE members DROP stage;
+SELECT protect_columns('members', server => '{is_admin}');
+ALTER TABLE members ADD stage int;
+CALL expect_rules();
+ALTER TABLE members DROP stage;
+SELECT unprotect_columns('members');
 SELECT protect_columns('members', server => '{is_admin}');
 ALTER TABLE members ADD stage int;
 SET ROLE anon;

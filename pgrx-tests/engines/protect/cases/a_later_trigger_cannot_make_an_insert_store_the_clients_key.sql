@@ -50,7 +50,7 @@ INSERT INTO drafts VALUES (1, 1, 'old');
 GRANT ALL ON drafts TO anon;
 SET ROLE anon;
 SELECT test.fails($$INSERT INTO drafts VALUES (1, 1, 'replace')$$, '23505', 'without id');
-INSERT INTO drafts VALUES (1, 1, 'saved'), (2, 2, 'new') ON CONFLICT (id) DO UPDATE SET body = excluded.body;
+INSERT INTO drafts VALUES (1, 1, 'saved'), (DEFAULT, 2, 'new') ON CONFLICT (id) DO UPDATE SET body = excluded.body;
 SELECT test.equal(string_agg(body || (id < 100), ' ' ORDER BY id), 'savedtrue newfalse') FROM drafts;
 
 -- Without the AFTER trigger, as in an older dump, the upsert fails until the call is repeated.
@@ -74,6 +74,6 @@ SELECT test.equal(names, '_protect_initial') FROM after_triggers;
 SET ROLE anon;
 SELECT test.fails($$INSERT INTO drafts VALUES (1, 1, 'replace')$$, '23505', 'without id');
 RESET ROLE;
-SELECT community_core.protect_columns('drafts', server => '{token}');
+SELECT community_core.unprotect_columns('drafts'), community_core.protect_columns('drafts', server => '{token}');
 SELECT test.equal(names, NULL) FROM after_triggers;
 SELECT test.equal(string_agg(detail, '; '), NULL) FROM community_core.status() WHERE check_name = 'attachment';

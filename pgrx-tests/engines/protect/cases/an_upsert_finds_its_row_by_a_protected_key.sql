@@ -27,15 +27,17 @@ FROM (VALUES ('memos', 'test.id(1)', 'id'), ('cards', '1', 'id'), ('events', $$1
 INSERT INTO memos VALUES (test.id(1), 'skipped') ON CONFLICT DO NOTHING;
 SELECT test.fails($$INSERT INTO memos VALUES (test.id(1), 'copy')$$, '23505');
 
--- An omitted key, an unknown one, that of a hidden row and that of a deleted row are all generated.
+-- An omitted key is generated. An upsert treats a hidden row and a deleted one like an unknown one.
 INSERT INTO memos (body) VALUES ('omitted') ON CONFLICT (id) DO UPDATE SET body = excluded.body;
-INSERT INTO memos VALUES (test.id(3), 'unknown'), (test.id(2), 'hidden') ON CONFLICT (id) DO UPDATE SET body = excluded.body;
+SELECT test.fails(format('INSERT INTO memos VALUES (%L) ON CONFLICT (id) DO NOTHING', test.id(n)), '42501', 'finds no row') FROM generate_series(2, 3) AS n;
+INSERT INTO memos VALUES (test.id(3), 'unknown'), (test.id(2), 'hidden');
 WITH gone AS (DELETE FROM memos WHERE id = test.id(1) RETURNING id) INSERT INTO memos SELECT id, 'deleted' FROM gone;
 RESET ROLE;
 INSERT INTO memos VALUES (test.id(4), 'old');
 CALL test.race('DELETE FROM memos WHERE id = test.id(4)',
     $$DO 'BEGIN SET LOCAL ROLE anon; INSERT INTO memos VALUES (test.id(4), ''raced'') ON CONFLICT (id) DO NOTHING; END'$$);
-SELECT test.equal(string_agg(body, ' ' ORDER BY body), 'deleted hidden omitted raced unknown') FROM memos WHERE id > test.id(9);
+SELECT test.holds(error ~ 'finds no row', error) FROM test.other;
+SELECT test.equal(string_agg(body, ' ' ORDER BY body), 'deleted hidden omitted unknown') FROM memos WHERE id > test.id(9);
 SELECT test.equal(string_agg(body, ' '), 'old') FROM memos WHERE id <= test.id(9);
 
 -- Under row-level security, a client with privileges on single columns finds the same rows.
@@ -54,5 +56,5 @@ SELECT format('INSERT INTO %s VALUES (%s, %L) ON CONFLICT (%s) DO UPDATE SET bod
        format('SELECT test.equal(string_agg(body, '' ''), %L) FROM %s', target, name)
 FROM (VALUES ('memos', 'test.id(1)', 'id'), ('events', $$1, '2020-01-01'$$, 'id, at'),
              ('coupons', $$'SPRING', 'mine'$$, 'code'), ('coupons', $$'mine', 'SALE'$$, 'lower(slug)')) AS upserts (name, key, target) \gexec
-INSERT INTO memos VALUES (test.id(2), 'hidden') ON CONFLICT (id) DO UPDATE SET body = excluded.body;
+INSERT INTO memos VALUES (test.id(2), 'hidden');
 SELECT test.holds(id > test.id(9), 'the key of a hidden row is generated') FROM memos WHERE body = 'hidden';

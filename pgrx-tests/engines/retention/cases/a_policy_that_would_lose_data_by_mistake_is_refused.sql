@@ -4,9 +4,9 @@ SET search_path = public, community_core;
 CREATE TABLE comments (id int PRIMARY KEY, parent_id int, ip text, email text, made_at timestamptz);
 CREATE TABLE totals (day date PRIMARY KEY, comments bigint);
 SELECT test.fails(format($$SELECT create_retention_policy('comments', 'made_at', %L, 'delete')$$, keep), '22023', 'seconds')
-FROM unnest('{30,3650,9 minutes}'::text[]) AS keep;
+FROM unnest('{30,3650,12m,59 minutes,1y 6m}'::text[]) AS keep;
 
-SELECT create_retention_policy('comments', 'made_at', '10 minutes', 'null', '["ip"]');
+SELECT create_retention_policy('comments', 'made_at', keep, 'null', '["ip"]') FROM unnest('{1 hour,90 minutes,31556952}'::interval[]) AS keep;
 SELECT create_retention_policy('comments', 'made_at', '7 days', 'null', '["ip"]');
 SELECT test.fails($$SELECT create_retention_policy('comments', 'made_at', '7 days', 'null', '["email"]')$$, '42710', $$name => 'null_made_at'$$);
 SELECT test.fails($$SELECT create_retention_policy('comments', 'made_at', '7 days', 'null', '["ip"]', condition => 'id > 1')$$, '42710');

@@ -5,9 +5,9 @@ use super::{key, other_table};
 use crate::attachment::names::parse_expression;
 use crate::attachment::problem::{ProblemCollector, are_comparable};
 use crate::attachment::table::{Table, TableColumn};
-use crate::engines::rollup::registry::rollups_of;
+use crate::engines::rollup::order;
 use crate::engines::rollup::resolve::{INTEGERS, is_copy, primary_key};
-use crate::engines::rollup::spec::{PARENT, PROTECT, Rollup, RollupKind};
+use crate::engines::rollup::spec::{FIRST, PARENT, PROTECT, Rollup, RollupKind};
 use crate::error::{attachment::virtual_column, rollup as errors};
 use crate::pg::catalog::columns;
 use crate::pg::catalog::constraints::{self, KeyAction};
@@ -57,6 +57,9 @@ pub fn check_rollup(check: &mut ProblemCollector, rollup: &Rollup) -> Option<()>
     check.expect_trigger(&parent, PARENT);
     if rollup.protect {
         check.expect_trigger(&parent, PROTECT);
+        if check.wants_warnings && order::needs_first_trigger(parent.oid) {
+            check.expect_trigger(&parent, FIRST);
+        }
     }
     check.warn_of_unpinned_triggers(
         &parent,
@@ -257,28 +260,22 @@ fn check_key(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) -> O
 fn check_foreign_keys(check: &mut ProblemCollector, rollup: &Rollup, parent: &Table) {
     let child = check.table.oid;
     let title = rollup.title();
-    let mut refusals = Vec::new();
     if !rollup.ignores_foreign_key
         && let Some(other) = key::contradicting_foreign_key(child, parent.oid, &rollup.key)
     {
         let name = catalog::quote_ident(&other.name());
-        refusals.push(errors::other_foreign_key(&name, &title));
+        check.refuse_unless_repair(errors::other_foreign_key(&name, &title));
     }
     for key in constraints::foreign_keys(parent.oid) {
         if key.on_delete == KeyAction::Cascade && key.column_names().contains(&rollup.column) {
             let name = catalog::quote_ident(&key.name());
             let referenced = RelationName::of(key.referenced).unwrap_or_default();
-            refusals.push(errors::cascading_column(
+            check.refuse_unless_repair(errors::cascading_column(
                 &name,
                 &title,
                 &referenced.to_string(),
             ));
         }
-    }
-
-    for refusal in refusals {
-        let stored = rollups_of(child).counters;
-        check.refuse_unless_stored(refusal, stored.iter().any(|old| old.has_column_of(rollup)));
     }
 }
 

@@ -1,5 +1,5 @@
 //! The row triggers on a parent table, such as `posts` with a rollup that counts `likes`. The
-//! BEFORE trigger discards the application's writes to protected rollup columns. The AFTER trigger
+//! BEFORE triggers discard the application's writes to protected rollup columns. The AFTER trigger
 //! requests a recount of a row that is new or has a new key, if its values may be wrong, for
 //! example because its likes were inserted first. Neither locks the child table unless it needs a
 //! recount.
@@ -12,14 +12,15 @@
 
 use super::child_triggers;
 use super::levels::{self, ApplyScope};
+use crate::engines::rollup::intended;
 use crate::engines::rollup::registry::{children_of, may_hold_imports, rollups_of};
 use crate::engines::rollup::resolve::{
     empty_value, find_table, is_copy, is_partition, primary_key, referenced_index,
 };
-use crate::engines::rollup::spec::Rollup;
+use crate::engines::rollup::spec::{FIRST, PARENT, PROTECT, Rollup};
 use crate::pg::catalog::column_value;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
-use crate::pg::catalog::{self, stored_column};
+use crate::pg::catalog::{self, stored_column, triggers};
 use crate::pg::last_value;
 use crate::pg::query;
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
@@ -44,6 +45,12 @@ backend_state! {
 struct ParentRollups {
     tables: Vec<Oid>,
     children: Vec<ChildRollups>,
+    /// The columns of the rollups with the option `protect`.
+    protected: Vec<StoredColumn>,
+    /// The table has the trigger [`FIRST`], and all its rollup triggers are enabled.
+    has_first_trigger: bool,
+    /// Such a table also has a BEFORE trigger of the application that fires after [`PROTECT`].
+    has_later_trigger: bool,
     /// Owns the datums in `RollupColumn::empty_value`. Declared last, so that it is freed last.
     _memory: OwnMemory,
 }
@@ -102,8 +109,20 @@ pub fn parent_changed<'a>(
     let (old, new) = TriggerTuple::old_and_new(trigger);
     let mut new = new?;
 
+    let is_own_update = is_rollup_write();
     if identity.is_before {
-        if !is_rollup_write() {
+        let is_first = trigger.name().is_ok_and(|name| name == FIRST);
+        if is_first && !plan.has_first_trigger {
+            // The owner has disabled the protection.
+        } else if is_own_update && is_first {
+            intended::save(&plan.protected, old.as_ref(), &new);
+        } else if is_own_update && plan.has_first_trigger {
+            intended::restore(&mut new);
+            // The AFTER trigger would miss a row that moves to another partition.
+            if !plan.has_later_trigger {
+                intended::confirm(&plan.protected, old.as_ref(), &new);
+            }
+        } else if !is_own_update {
             plan.protect(table, old.as_ref(), &mut new);
             for of_child in &plan.children {
                 if of_child.is_cleared_before_commit(old.as_ref(), &new) {
@@ -115,11 +134,14 @@ pub fn parent_changed<'a>(
         return Some(new.into_result());
     }
 
-    for of_child in plan
-        .children
-        .iter()
-        .filter(|of_child| of_child.needs_recount(trigger, old.as_ref(), &new))
-    {
+    if is_own_update && plan.has_later_trigger {
+        intended::confirm(&plan.protected, old.as_ref(), &new);
+    }
+    let may_be_overwritten = !is_own_update && plan.has_later_trigger;
+    for of_child in plan.children.iter().filter(|of_child| {
+        of_child.needs_recount(trigger, old.as_ref(), &new)
+            || may_be_overwritten && of_child.has_changed_protected_value(old.as_ref(), &new)
+    }) {
         last_value::note_write(trigger);
         // Most statements write one row, so recount the first immediately. In a table with a copy,
         // that would lock the first row's key before the statement's other keys are sorted.
@@ -170,7 +192,22 @@ impl ParentRollups {
             }
         }
 
+        let columns = children.iter().flat_map(|of_child| &of_child.columns);
+        let own = triggers::on(&[table.oid()]);
+        let is_enabled = |name: &str| own.iter().any(|one| one.name == name && one.is_enabled);
+        let has_first_trigger = [FIRST, PROTECT, PARENT].into_iter().all(is_enabled);
+        let is_later = |name: &String| **name > *PROTECT && !is_enabled(name);
+
         ParentRollups {
+            protected: columns
+                .filter(|one| one.is_protected)
+                .map(|one| one.column)
+                .collect(),
+            has_first_trigger,
+            has_later_trigger: has_first_trigger
+                && triggers::names_before_writes(&[table.oid()])
+                    .iter()
+                    .any(is_later),
             tables,
             children,
             _memory: memory,
@@ -315,14 +352,17 @@ impl ChildRollups {
     /// Deleting comment 5 sets `last_comment_id` to NULL immediately. If the transaction inserts
     /// that comment again, the two buffered changes cancel out, and would leave the NULL in place.
     fn is_cleared_before_commit(&self, old: Option<&TriggerTuple>, new: &TriggerTuple) -> bool {
-        let has_passed = |rollup: &RollupColumn| {
-            let column = rollup.column;
-            let value = new.value(rollup.column);
-            rollup.is_protected && old.is_some_and(|old| !is_same(column, value, old.value(column)))
-        };
         self.at_commit
-            && self.columns.iter().any(has_passed)
+            && self.has_changed_protected_value(old, new)
             && child_triggers::may_subtract(self.child, true)
+    }
+
+    fn has_changed_protected_value(&self, old: Option<&TriggerTuple>, new: &TriggerTuple) -> bool {
+        self.columns.iter().any(|rollup| {
+            let column = rollup.column;
+            let value = new.value(column);
+            rollup.is_protected && old.is_some_and(|old| !is_same(column, value, old.value(column)))
+        })
     }
 
     /// Returns true if the row's rollup values may be wrong. For an UPDATE, that means a changed

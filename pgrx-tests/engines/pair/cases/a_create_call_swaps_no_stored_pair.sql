@@ -22,16 +22,18 @@ BEGIN
 END $$;
 SELECT test.equal(try(others), expected, others) FROM (VALUES
     ('status text', 'refused'), ('is_blocked boolean', 'refused'), ('a_read_at date', 'refused'),
-    ('id serial PRIMARY KEY, since timestamptz, asked_by int REFERENCES users', 'accepted'),
-    ('season int, UNIQUE (season, a, b)', 'accepted')
+    ('id serial PRIMARY KEY, since timestamptz, asked_by int REFERENCES users', 'refused'),
+    ('season int, UNIQUE (season, a, b)', 'refused')
 ) AS tables (others, expected);
 SELECT test.equal(try('status text', '(3, 7)'), 'accepted'), test.equal(try('since date', '(3, 7), (7, 3)'), 'refused');
 
--- The repair of a lost trigger is not refused.
+-- Nor does the repair of a lost trigger swap a row.
 CREATE TABLE friends (a int, b int, status text, PRIMARY KEY (a, b));
 SELECT create_canonical_pair('friends', 'a', 'b');
 SELECT format('DROP TRIGGER %I ON friends', tgname) FROM pg_trigger WHERE tgrelid = 'friends'::regclass \gexec
 ALTER TABLE friends DROP CONSTRAINT friends_pair_check;
 INSERT INTO friends VALUES (7, 3, 'close');
+SELECT test.fails($$SELECT create_canonical_pair('friends', 'a', 'b')$$, '55000', 'UPDATE public.friends SET a = b, b = a WHERE b < a');
+UPDATE friends SET a = b, b = a WHERE b < a;
 SELECT create_canonical_pair('friends', 'a', 'b');
 SELECT test.equal(friends::text, '(3,7,close)') FROM friends;
