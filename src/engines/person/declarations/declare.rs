@@ -2,8 +2,9 @@
 //! column links its rows to a person. An [`Entry`] contains the call's arguments.
 
 use super::migrations;
+use crate::attachment::call::CallKind;
 use crate::attachment::table::Table;
-use crate::attachment::{module_script, secrets, stored_rules};
+use crate::attachment::{module_script, secrets};
 use crate::engines::audit::log_copies::queue;
 use crate::engines::audit::log_copies::stopped;
 use crate::engines::person::map::foreign_keys::ForeignKeys;
@@ -35,10 +36,9 @@ pub fn declare(table: Oid, mut entry: Entry) {
         export::require_exportable(&link);
     }
 
-    let is_repair = !module_script::is_running()
-        && !stored_rules::definitions_named::<Entry>(&link.table.name, &entry.key()).is_empty();
+    let call = CallKind::of(table, |stored: &Entry| stored.key() == entry.key());
     if !module_script::is_running() {
-        entry.confirmed = link.may_hold_values() && confirm_id(&link, is_repair);
+        entry.confirmed = link.may_hold_values() && confirm_id(&link, !call.is_first());
         refuse_second_target(&link);
         store_secrets(&link.table, &mut entry);
         entry.accepts_unmet_condition = unmet_conditions::is_accepted_by_repeating(&link);
@@ -59,7 +59,7 @@ pub fn declare(table: Oid, mut entry: Entry) {
         }
     }
 
-    unerasable::check_declaration(table, is_repair, || map::store(table, entry));
+    unerasable::check_declaration(table, call, || map::store(table, entry));
     if !module_script::is_running() {
         queue::people::wake_unfinished();
     }

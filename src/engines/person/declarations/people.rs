@@ -4,10 +4,11 @@
 //! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use super::migrations;
+use crate::attachment::call::CallKind;
 use crate::attachment::feature::Engine;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
-use crate::attachment::{check, store, stored_rules};
+use crate::attachment::{check, store};
 use crate::engines::audit::log_copies::queue;
 use crate::engines::person::map;
 use crate::engines::person::map::foreign_keys::ColumnRef;
@@ -36,9 +37,9 @@ pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
     };
     let deleted_if = store::read::<People>(table).and_then(|old| old.deleted_if);
     let people = People { key, deleted_if };
-    check::require_valid(table, &people);
-    let is_repair = !stored_rules::definitions::<People>(&Table::existing(table).name).is_empty();
-    unerasable::check_declaration(table, is_repair, || store::write(table, &people));
+    let call = CallKind::of::<People>(table, |_| true);
+    check::require_valid_in(call, table, &people);
+    unerasable::check_declaration(table, call, || store::write(table, &people));
 
     let mut links = map::links();
     links.retain(|link| link.leads_to(Some(table)));

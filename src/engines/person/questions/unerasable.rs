@@ -2,6 +2,7 @@
 //! and were passed to `audit_changes` without `erasable`. Their log entries keep a deleted person's
 //! values.
 
+use crate::attachment::call::CallKind;
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::{Fix, select};
 use crate::attachment::module_script;
@@ -13,7 +14,7 @@ use crate::engines::person::map;
 use crate::engines::person::map::case::ErasureScope;
 use crate::engines::person::map::defaults;
 use crate::error;
-use crate::pg::{catalog, writer};
+use crate::pg::catalog;
 use crate::state::module_tables;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
@@ -52,13 +53,13 @@ fn find(related: Option<Oid>) -> Vec<(Table, ErrorReport)> {
 /// Runs `declare`, which stores a declaration on `table`. Raises 55000 if it has made a table
 /// unerasable, unless it repairs a lost declaration or is part of a restore. Otherwise warns about the
 /// related tables that are unerasable.
-pub fn check_declaration(table: Oid, is_repair: bool, declare: impl FnOnce()) {
+pub fn check_declaration(table: Oid, call: CallKind, declare: impl FnOnce()) {
     // Reading the map is slow, and few databases have such a recording.
     let has_candidates = || {
         let mut tables = unerasable_by_default().into_iter().filter_map(Table::of);
         tables.any(|one| !module_tables::contains(&one.name))
     };
-    if module_script::is_running() || !has_candidates() {
+    if call == CallKind::Module || !has_candidates() {
         return declare();
     }
     let before: Vec<_> = find(None).into_iter().map(|(known, _)| known.oid).collect();
@@ -66,7 +67,7 @@ pub fn check_declaration(table: Oid, is_repair: bool, declare: impl FnOnce()) {
 
     let mut added: Vec<_> = find(None).into_iter().map(|(found, _)| found).collect();
     added.retain(|found| !before.contains(&found.oid));
-    if !added.is_empty() && !is_repair && !writer::is_restore(Table::existing(table).owner) {
+    if !added.is_empty() && call == CallKind::New {
         let names: Vec<_> = added.iter().map(|one| one.name.to_string()).collect();
         let calls: Vec<_> = added
             .iter()
