@@ -21,7 +21,8 @@ FROM remains;
 
 SELECT set_option('audit_log', 'hold', 'A dispute');
 SELECT test.fails($$SELECT erase_person('users', '1')$$, '55000', 'hold'), test.fails($$SELECT erase_person('posts', '1')$$, '22023'),
-       test.fails($$SELECT verify_erasure('users', '1', '{""}')$$, '22023');
+       test.fails($$SELECT verify_erasure('users', '1', '{""}')$$, '22023'),
+       test.fails($$SELECT verify_erasure('users', '1', array_fill('ada@example.org'::text, '{1000}'))$$, '22001', 'limit is 2000');
 SELECT set_option('audit_log', 'hold', NULL);
 
 BEGIN;
