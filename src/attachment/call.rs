@@ -4,14 +4,10 @@
 //! A refusal or default that a later release has added applies only to a new feature. Otherwise an
 //! owner could not repair a feature that an earlier release accepted.
 
-use super::feature::FeatureSpec;
-use super::store::{self, Attachment};
-use super::table::Table;
-use super::{module_script, stored_rules};
+use super::module_script;
 use crate::pg::catalog::lookup;
 use crate::pg::writer;
 use pgrx::pg_sys::Oid;
-use serde::de::DeserializeOwned;
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum CallKind {
@@ -27,26 +23,7 @@ pub enum CallKind {
 }
 
 impl CallKind {
-    /// `is_same` recognizes the call's feature among the table's present and lost ones.
-    pub fn of<K: FeatureSpec + DeserializeOwned>(
-        table: Oid,
-        is_same: impl Fn(&K) -> bool,
-    ) -> CallKind {
-        let is_lost = || {
-            stored_rules::definitions(&Table::existing(table).name)
-                .iter()
-                .any(&is_same)
-        };
-        let has_same = |one: &Attachment| one.typed().is_some_and(&is_same);
-        match CallKind::new(table, || {
-            store::attachments::<K>(table).iter().any(has_same)
-        }) {
-            CallKind::New | CallKind::Restore if is_lost() => CallKind::Recreated,
-            kind => kind,
-        }
-    }
-
-    /// Like [`CallKind::of`], for a feature that searches for its earlier definition itself.
+    /// For a feature that searches for its earlier definition itself. Others use [`CallKind::of`].
     pub fn new(table: Oid, is_stored: impl FnOnce() -> bool) -> CallKind {
         if module_script::is_running() {
             CallKind::Module

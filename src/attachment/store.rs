@@ -7,6 +7,7 @@
 //! *copies* on its partitions: PostgreSQL clones row triggers, and this file copies statement
 //! triggers.
 
+use super::call::CallKind;
 use super::feature::{Engine, FeatureSpec};
 use super::names::{NameHistory, NameResolver, UsedObjects};
 use super::options;
@@ -293,6 +294,25 @@ fn obsolete_triggers(
         }
     }
     obsolete
+}
+
+impl CallKind {
+    /// `is_same` recognizes the call's feature among the table's present and lost ones.
+    pub fn of<K: FeatureSpec + serde::de::DeserializeOwned>(
+        table: Oid,
+        is_same: impl Fn(&K) -> bool,
+    ) -> CallKind {
+        let is_lost = || {
+            stored_rules::definitions(&Table::existing(table).name)
+                .iter()
+                .any(&is_same)
+        };
+        let has_same = |one: &Attachment| one.typed().is_some_and(&is_same);
+        match CallKind::new(table, || attachments::<K>(table).iter().any(has_same)) {
+            CallKind::New | CallKind::Restore if is_lost() => CallKind::Recreated,
+            kind => kind,
+        }
+    }
 }
 
 impl Attachment {

@@ -48,7 +48,7 @@ INSERT INTO test.calls (call, tables, unreadable) VALUES
     ($$create_retention_policy('posts', 'made_at', '60 days', 'delete')$$, '{posts,retention_log_seal}', '{retention_log_seal}'),
     ($$drop_retention_policy('posts', 'delete_made_at')$$, '{posts}', '{posts}'),
     ($$protect_columns('comments', immutable => '{post_id}', initial => '{body}')$$, '{comments,comments_1}', '{}'),
-    ($$protect_columns('comments', immutable => '{post_id}')$$, '{comments,comments_1}', '{comments,comments_1}'),
+    ($$protect_columns('comments', immutable => '{post_id, body}')$$, '{comments,comments_1}', '{comments,comments_1}'),
     ($$unprotect_columns('comments')$$, '{comments,comments_1}', '{comments,comments_1}'),
     ($$create_value_rules('comments', '{"body": "text"}')$$, '{comments,comments_1}', '{}'),
     ($$drop_value_rules('comments')$$, '{comments,comments_1}', '{comments,comments_1}'),

@@ -47,6 +47,8 @@ ROLLBACK;
 
 SELECT stop_audit_changes('matches');
 CALL mistake('job', $$DELETE FROM likes WHERE who = 'kai'$$);
+-- A withdrawal under release 0.14.0 has left the other yes valid, so the undo would renew the match.
+UPDATE likes_mutual SET high_yes = true WHERE a = 'kai';
 DELETE FROM matches;
 SELECT test.holds(detail ~ 'likes: consent', detail) FROM refusal(undo('{1 consent}'));
 

@@ -13,6 +13,7 @@ pub mod columns;
 pub mod constraints;
 pub mod defaults;
 pub mod emptied_tables;
+pub mod estimate;
 pub mod invalidation;
 pub mod lookup;
 pub mod operators;

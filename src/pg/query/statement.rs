@@ -2,9 +2,7 @@
 
 use super::executor::{Execution, Query};
 use super::plan::Plan;
-use crate::pg::catalog::{self, lookup};
 use crate::pg::context::{NO_NESTED_LOOP, Setting};
-use pgrx::PgRelation;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{self, Oid};
 use std::cell::OnceCell;
@@ -15,7 +13,7 @@ pub struct Statement {
     parameters: Vec<Oid>,
     is_pinned: bool,
     planner_settings: Vec<Setting<'static>>,
-    joined_table: Option<Oid>,
+    estimate_joined_rows: Option<Box<dyn Fn() -> f64>>,
     /// The plans for transition tables of fewer than 10, 100 and 1,000 rows. A statement that reads
     /// no transition table uses only the first.
     plans: [OnceCell<Plan>; 3],
@@ -29,7 +27,7 @@ impl Statement {
             parameters: parameters.to_vec(),
             is_pinned: true,
             planner_settings: Vec::new(),
-            joined_table: None,
+            estimate_joined_rows: None,
             plans: Default::default(),
         }
     }
@@ -54,14 +52,14 @@ impl Statement {
         self
     }
 
-    /// Declares that the statement joins its transition tables to `table`, so that a bulk write can
+    /// Declares that the statement joins its transition tables to a table, so that a bulk write can
     /// avoid a nested loop.
     ///
-    /// After a mass DELETE and ANALYZE, the planner expects one row in `table` even if it has been
+    /// After a mass DELETE and ANALYZE, the planner expects one row in that table even if it has been
     /// filled again, and would compare each of its rows with each transition row. A hash or merge
     /// join reads the whole table, which is cheap if the planner's estimate is right.
-    pub fn joining(mut self, table: Oid) -> Statement {
-        self.joined_table = Some(table);
+    pub fn joining(mut self, estimate_rows: impl Fn() -> f64 + 'static) -> Statement {
+        self.estimate_joined_rows = Some(Box::new(estimate_rows));
         self
     }
 
@@ -106,8 +104,10 @@ impl Query for SizedStatement<'_> {
         let slot = statement.plans.get(magnitude).unwrap_or(&single_use);
 
         let plan = slot.get_or_init(|| Plan::prepare(&statement.sql, &statement.parameters));
-        let seems_smaller = |table| estimated_rows(table) < self.transition_rows as f64;
-        if magnitude >= statement.plans.len() && statement.joined_table.is_some_and(seems_smaller) {
+        if magnitude >= statement.plans.len()
+            && let Some(estimate_rows) = &statement.estimate_joined_rows
+            && estimate_rows() < self.transition_rows as f64
+        {
             plan.make_under(&[&statement.planner_settings[..], &[NO_NESTED_LOOP]].concat());
         } else if !statement.planner_settings.is_empty() {
             plan.make_under(&statement.planner_settings);
@@ -117,29 +117,4 @@ impl Query for SizedStatement<'_> {
         // plan's. The receiver in the options outlives the call.
         plan.run(|plan| unsafe { pg_sys::SPI_execute_plan_extended(plan, &execution.options) })
     }
-}
-
-/// Returns the number of rows that the planner expects in a table and its partitions.
-fn estimated_rows(table: Oid) -> f64 {
-    let family = lookup::partitions(table).into_iter().chain([table]);
-    let estimate = |relation: PgRelation| {
-        let (mut pages, mut rows, mut all_visible) = (0, 0.0, 0.0);
-        // SAFETY: the relation is open and locked. The array for the column widths is optional.
-        unsafe {
-            let widths = std::ptr::null_mut();
-            pg_sys::estimate_rel_size(
-                relation.as_ptr(),
-                widths,
-                &mut pages,
-                &mut rows,
-                &mut all_visible,
-            );
-        }
-        rows
-    };
-    family
-        .filter(|one| !lookup::is_partitioned(*one))
-        .filter_map(|one| catalog::try_open(one, pg_sys::AccessShareLock as _))
-        .map(estimate)
-        .sum()
 }
