@@ -6,6 +6,7 @@ SET community_core.follow_ddl = off;
 CREATE TRIGGER guard BEFORE UPDATE ON forum.community_posts FOR EACH ROW EXECUTE FUNCTION public.guard();
 RESET community_core.follow_ddl;
 
+SET client_min_messages = error;
 ALTER EXTENSION community_core UPDATE;
 SELECT test.equal(string_agg(name, ' '), NULL, 'differences after the update') FROM community_core.verify_module();
 SELECT community_core.install_module(module, schema) FROM community_state.module WHERE module <> 'identity';

@@ -7,7 +7,7 @@
 use super::spec::{Children, FIRST, PROTECT};
 use crate::attachment::table::Table;
 use crate::attachment::{module_script, store, trigger};
-use crate::pg::catalog::{lookup, quote_ident, triggers};
+use crate::pg::catalog::{lookup, triggers};
 use crate::pg::writer;
 use crate::state::module_tables;
 use pgrx::pg_sys::Oid;
@@ -27,10 +27,8 @@ pub fn needs_first_trigger(table: Oid) -> bool {
     if others.is_empty() || module_script::is_running() {
         return false;
     }
-    let of_module = module_tables::triggers(&Table::existing(table).name).concat();
-    let is_of_module =
-        |name: &String| of_module.contains(&format!("TRIGGER {} ", quote_ident(name)));
-    !others.iter().all(is_of_module)
+    let of_module = module_tables::named_triggers(&Table::existing(table).name);
+    others.iter().any(|name| !of_module.contains_key(name))
 }
 
 /// Adds [`FIRST`] if the table has protected rollups and needs it. A dump has that trigger itself.
