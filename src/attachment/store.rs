@@ -7,6 +7,7 @@
 //! *copies* on its partitions: PostgreSQL clones row triggers, and this file copies statement
 //! triggers.
 
+use super::call::CallKind;
 use super::feature::{Engine, FeatureSpec};
 use super::names::{NameHistory, NameResolver, UsedObjects};
 use super::options;
@@ -123,12 +124,13 @@ pub fn has<K: FeatureSpec>(table: Oid) -> bool {
     !attachments::<K>(table).is_empty()
 }
 
-/// Returns false if a create call only changes or repairs feature `K`, whose triggers may be lost,
-/// or if it is a module's call.
-pub fn is_new<K: FeatureSpec + serde::de::DeserializeOwned>(table: Oid) -> bool {
-    !super::module_script::is_running()
-        && !has::<K>(table)
-        && stored_rules::definitions::<K>(&Table::existing(table).name).is_empty()
+/// Returns the table's present definitions of feature `K`, and then those that
+/// `community_state.rule` has under its name, whose triggers may be lost.
+pub fn definitions<K: FeatureSpec + Clone + serde::de::DeserializeOwned>(table: Oid) -> Vec<K> {
+    let present = attachments::<K>(table);
+    let present = present.iter().filter_map(|one| one.typed().cloned());
+    let stored = stored_rules::definitions(&Table::existing(table).name);
+    present.chain(stored).collect()
 }
 
 /// Returns all attachments of feature `K` in the database, without the copies on partitions.
@@ -292,6 +294,25 @@ fn obsolete_triggers(
         }
     }
     obsolete
+}
+
+impl CallKind {
+    /// `is_same` recognizes the call's feature among the table's present and lost ones.
+    pub fn of<K: FeatureSpec + serde::de::DeserializeOwned>(
+        table: Oid,
+        is_same: impl Fn(&K) -> bool,
+    ) -> CallKind {
+        let is_lost = || {
+            stored_rules::definitions(&Table::existing(table).name)
+                .iter()
+                .any(&is_same)
+        };
+        let has_same = |one: &Attachment| one.typed().is_some_and(&is_same);
+        match CallKind::new(table, || attachments::<K>(table).iter().any(has_same)) {
+            CallKind::New | CallKind::Restore if is_lost() => CallKind::Recreated,
+            kind => kind,
+        }
+    }
 }
 
 impl Attachment {

@@ -2,7 +2,7 @@
 
 use super::executor::{Execution, Query};
 use super::plan::Plan;
-use crate::pg::context::Setting;
+use crate::pg::context::{NO_NESTED_LOOP, Setting};
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{self, Oid};
 use std::cell::OnceCell;
@@ -13,6 +13,7 @@ pub struct Statement {
     parameters: Vec<Oid>,
     is_pinned: bool,
     planner_settings: Vec<Setting<'static>>,
+    estimate_joined_rows: Option<Box<dyn Fn() -> f64>>,
     /// The plans for transition tables of fewer than 10, 100 and 1,000 rows. A statement that reads
     /// no transition table uses only the first.
     plans: [OnceCell<Plan>; 3],
@@ -26,6 +27,7 @@ impl Statement {
             parameters: parameters.to_vec(),
             is_pinned: true,
             planner_settings: Vec::new(),
+            estimate_joined_rows: None,
             plans: Default::default(),
         }
     }
@@ -47,6 +49,17 @@ impl Statement {
     /// Applies these settings while the statement is planned, but not while it runs.
     pub fn planned_under(mut self, settings: Vec<Setting<'static>>) -> Statement {
         self.planner_settings = settings;
+        self
+    }
+
+    /// Declares that the statement joins its transition tables to a table, so that a bulk write can
+    /// avoid a nested loop.
+    ///
+    /// After a mass DELETE and ANALYZE, the planner expects one row in that table even if it has been
+    /// filled again, and would compare each of its rows with each transition row. A hash or merge
+    /// join reads the whole table, which is cheap if the planner's estimate is right.
+    pub fn joining(mut self, estimate_rows: impl Fn() -> f64 + 'static) -> Statement {
+        self.estimate_joined_rows = Some(Box::new(estimate_rows));
         self
     }
 
@@ -91,7 +104,12 @@ impl Query for SizedStatement<'_> {
         let slot = statement.plans.get(magnitude).unwrap_or(&single_use);
 
         let plan = slot.get_or_init(|| Plan::prepare(&statement.sql, &statement.parameters));
-        if !statement.planner_settings.is_empty() {
+        if magnitude >= statement.plans.len()
+            && let Some(estimate_rows) = &statement.estimate_joined_rows
+            && estimate_rows() < self.transition_rows as f64
+        {
+            plan.make_under(&[&statement.planner_settings[..], &[NO_NESTED_LOOP]].concat());
+        } else if !statement.planner_settings.is_empty() {
             plan.make_under(&statement.planner_settings);
         }
 
