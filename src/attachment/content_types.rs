@@ -2,8 +2,10 @@
 //! key references one of them to say in which table its `object_id` is.
 
 use super::table::Table;
+use crate::pg::catalog::{literal_list, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Record};
+use crate::text::table_name::spellings;
 use pgrx::pg_sys::Oid;
 
 /// One model. Its names are in lower case, except for `label`.
@@ -26,6 +28,20 @@ impl ContentTypes {
             table.column(name)?;
         }
         Some(ContentTypes(table))
+    }
+
+    /// Returns a query for the ids of the content types whose default table is `table`. A model
+    /// without its default table has set `db_table`, and counts if it spells that of `table`.
+    pub fn ids_query(&self, table: &Table) -> String {
+        let default_table = "lower(concat(ct.app_label, '_', ct.model))";
+        format!(
+            "SELECT ct.id FROM {} ct WHERE {default_table} = lower({}) OR lower(ct.model) IN ({})
+             AND to_regclass(format('%I.%I', {}, {default_table})) IS NULL",
+            self.0.name,
+            quote_literal(&table.name.relation),
+            literal_list(&spellings(&table.name.relation)),
+            quote_literal(&table.name.schema)
+        )
     }
 
     /// Reads all rows with the privileges of the table's owner.

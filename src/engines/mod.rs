@@ -59,7 +59,9 @@ pub fn all() -> Vec<&'static Engine> {
 pub fn register_gap_finder() {
     use person::questions::gaps;
     person::map::gaps::register(person::map::gaps::GapFinder {
-        require_complete_export: |people| gaps::require_complete_export(&all(), people),
+        require_complete_export: |people, person, links| {
+            gaps::require_complete_export(&all(), people, person, links)
+        },
         digest: |people| gaps::digest(&all(), people),
     });
 }

@@ -90,7 +90,7 @@ pub fn export(person: Option<Uuid>) -> Vec<(String, String)> {
 
 /// Normalizes `id` by casting it to the type of the table's primary key, so that `042` becomes
 /// `42`. Raises an error unless `declare_people` was called for the table.
-pub fn person_of(people: Oid, id: &str) -> Person {
+pub fn person_of(people: Oid, id: Option<&str>) -> Person {
     let table = Table::existing(people);
     let Some(People { key, .. }) = store::read(people) else {
         error::raise(errors::not_people(&table.name.to_string()))
@@ -110,9 +110,8 @@ pub fn person_of(people: Oid, id: &str) -> Person {
 /// Returns the table name and JSON text of each row of the person `id` in the table `people`. Does
 /// not check who the caller is: the EXECUTE privilege on `export_person_of` controls access.
 pub fn export_of(people: Oid, id: &str) -> Vec<(String, String)> {
-    let person = person_of(people, id);
+    let person = person_of(people, Some(id));
     let table = Table::existing(people);
-    gaps::require_complete_export(&table);
     let mut links = map::select_links(people, |people| {
         let mut links = map::links();
         links.retain(|link| link.leads_to(people) && link.entry.exported && !link.lacks_condition);
@@ -129,7 +128,10 @@ pub fn export_of(people: Oid, id: &str) -> Vec<(String, String)> {
     }
 
     let tables: Vec<_> = links.iter().map(|link| link.table.oid).collect();
-    rewrite::lock_and_read_consistently(&tables, || collect(&links, &person))
+    rewrite::lock_and_read_consistently(&tables, || {
+        gaps::require_complete_export(&table, &person, &links);
+        collect(&links, &person)
+    })
 }
 
 fn require_complete_map() {

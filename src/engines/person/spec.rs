@@ -4,11 +4,12 @@
 //! In `declare_personal_data('orders', 'buyer_id')`, `buyer_id` is called the *key column*.
 
 use crate::attachment::argument;
+use crate::attachment::table::Table;
 use crate::error::{self, person as errors};
 use crate::pg::catalog::type_name;
 use pgrx::pg_sys::{self, Oid};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The names of the options of a table of people.
 pub const IS_ACTOR: &str = "is_actor";
@@ -21,6 +22,9 @@ pub struct People {
     /// The option `deleted_if`, as SQL over the row `t`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deleted_if: Option<String>,
+    /// The plain answers were stored, which happens only once. Releases up to 0.14.0 stored none.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_plain_answers: bool,
 }
 
 /// The families of column types that can contain a person's id. For example, `smallint` and
@@ -97,6 +101,17 @@ pub struct Entry {
     /// table. Release 0.12.0 did not store this.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub unanswered: bool,
+    /// Set if `declare_people` has stored the answer. It holds only while the column's foreign key
+    /// leads to people of the same owner, and does not apply to the accounts in `auth.users`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_plain: bool,
+    /// The key is polymorphic, and references a row of each exported table that its type column names.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub follows_types: bool,
+    /// The names of excluded columns that were dropped or renamed. A column that takes one of these
+    /// names is excluded too.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub former_exclusions: BTreeSet<String>,
 }
 
 /// The argument `answer` of `declare_rows`, which says whether the rows are a person's.
@@ -186,6 +201,22 @@ impl Entry {
         secrets.retain(|name| !excluded.contains(name));
         excluded.extend(secrets);
         excluded
+    }
+
+    /// Returns the names of all present and former excluded columns.
+    pub fn exclusions(&self) -> impl Iterator<Item = String> {
+        let present = self.excluded_columns().into_iter();
+        present.chain(self.former_exclusions.clone())
+    }
+
+    /// Excludes a column of `table` from the export, unless it is the key or is listed in `covers`.
+    pub fn exclude(&mut self, table: &Table, name: String) {
+        if self.holds == Holds::Owned || table.column(&name).is_none() {
+            self.former_exclusions.insert(name);
+            return;
+        }
+        self.former_exclusions.remove(&name);
+        self.columns.entry(name).or_insert(vec![Role::Excluded]);
     }
 
     pub fn is_shared(&self) -> bool {

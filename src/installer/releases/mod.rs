@@ -4,6 +4,7 @@
 //!
 //! A trigger runs before any of these steps, so it must accept the old data by itself.
 
+pub mod plain_answers;
 pub mod v0_12_0;
 mod v0_13_0;
 pub mod v0_3_0;

@@ -166,6 +166,7 @@ fn all_locks(upgrades: &[Upgrade], of_engines: &[(Oid, LOCKMODE)]) -> Vec<(Oid, 
 fn engine_locks(is_before_0_5_0: bool) -> Vec<(Oid, LOCKMODE)> {
     let mut locks = later_trigger_locks(&engines::all());
     locks.extend(migration::locks_of_engines());
+    locks.extend(releases::plain_answers::locks());
     if is_before_0_5_0 {
         locks.extend(secrets::locks(&engines::all()));
     }
@@ -280,6 +281,7 @@ pub fn upgrade(on_error: OnError) -> Vec<UpgradeRow> {
         if is_before_0_5_0 {
             v0_5_0::accept_existing_secrets();
         }
+        releases::plain_answers::store_once();
         engines::audit::log::setup::columns::widen_times_of_all_logs();
         lost_rules::store_missing_rules(&engines::all());
     });

@@ -11,6 +11,7 @@ use crate::engines::person::erasure::job;
 use crate::engines::person::map::case::{ErasureScope, LinkCase};
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::{self, defaults};
+use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::query;
 use std::collections::HashSet;
@@ -25,9 +26,10 @@ pub fn findings() -> Vec<Finding> {
 
     let mut findings = Vec::new();
     for link in map::links() {
-        // An undeclared SET NULL key in another role's table is classified as erasing nothing.
-        // Report it anyway, because it could erase entries if both tables had the same owner.
-        let is_demoted = link.case == LinkCase::OtherOwner;
+        // An undeclared key in another role's table erases nothing. Report it anyway, because it
+        // could erase entries if both tables had the same owner.
+        let is_demoted =
+            link.case == LinkCase::OtherOwner && !(link.is_acting() && link.is_nullable);
         if link.erasure_scope() != ErasureScope::Nothing || is_demoted {
             findings.extend(
                 link.people
@@ -59,7 +61,7 @@ fn finding(link: &Link, people: &Table) -> Option<Finding> {
         people.name, other.name
     );
 
-    let can_declare = owns_log && link.erasure_scope() != ErasureScope::Nothing;
+    let can_declare = owns_log && link.action != Some(KeyAction::Reset);
     let finding = Finding::warning(&table.name, detail)
         .with_fix(Fix::choice(
             "to give both the same owner",

@@ -1,6 +1,7 @@
 //! The health check `erasure_waiting`, which counts the deleted or marked people whose erasure waits
 //! for its deadline. It warns if they are a large share of their table, as after an UPDATE without
-//! WHERE, because that mistake can only be reverted until the deadline.
+//! WHERE, because that mistake can only be reverted until the deadline. It also warns if a legal hold
+//! keeps an erasure past its deadline.
 
 use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::fix::Fix;
@@ -23,6 +24,21 @@ pub fn findings() -> Vec<Finding> {
     let by_table = all.chunk_by(|one, other| one.people == other.people);
     guard::each(by_table, |own| {
         let table = Table::of(own[0].people).filter(Table::is_owned_by_caller)?;
+        let overdue = own.iter().filter(|person| person.is_due).count();
+        if overdue > 0
+            && let Some(log) = deadlines::held_log(table.oid)
+        {
+            let detail = format!(
+                "the legal hold on {log} defers the erasure of deleted people past its deadline: {overdue} overdue, the first since {}",
+                own[0].due_at.to_iso_string()
+            );
+            let advice =
+                "Lift the hold when it is no longer needed. maintain() then erases these people.";
+            let finding = Finding::warning(&table.name, detail).with_fix(Fix::advice(advice));
+            let finding = finding.with_fixes(fixes_if_many(&table, own).into_iter().flatten());
+            return Some(finding.with_value(own.len() as i64));
+        }
+
         let detail = format!(
             "the option {} delays the erasure of deleted people: {} waiting, the first until {}",
             deadlines::delaying_option(table.oid, None),
@@ -40,7 +56,6 @@ pub fn findings() -> Vec<Finding> {
 }
 
 fn fixes_if_many(table: &Table, people: &[WaitingPerson]) -> Option<Vec<Fix>> {
-    // Ignore passed deadlines, so that the warning also ends if a legal hold defers the erasure.
     let before_deadline = people.iter().filter(|person| !person.is_due);
     let ids: Vec<_> = before_deadline.map(|person| person.id.clone()).collect();
     let count = ids.len();

@@ -5,26 +5,24 @@
 //! derived from a foreign key.
 
 use super::column_answer;
-use crate::attachment::names::parse_expression;
 use crate::attachment::table::Table;
 use crate::engines::person::declarations::declare::{declare, earlier_people};
-use crate::engines::person::map::case::ErasureScope;
+use crate::engines::person::map::case::LinkCase;
 use crate::engines::person::map::column_names::{
-    is_named_after, only_acts, refers_plainly_to, refers_to,
+    is_named_after, is_named_like_an_id, only_acts, refers_plainly_to, refers_to,
 };
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
-use crate::engines::person::map::link::{ENTRIES_STAY, Link, Withheld};
+use crate::engines::person::map::link::{ENTRIES_STAY, Link};
+use crate::engines::person::map::polymorphic::{TypeColumn, type_condition};
 use crate::engines::person::map::{self, defaults};
-use crate::engines::person::questions::line::OfferKind;
-use crate::engines::person::questions::look_alikes::is_look_alike;
-use crate::engines::person::questions::wording::{
-    self, describe_type_condition, holds_of_dismissal, parent_call, type_condition,
-};
+use crate::engines::person::questions::line::{ALTERNATIVE, OfferKind};
+use crate::engines::person::questions::look_alikes::{is_look_alike, is_named_like_a_person};
+use crate::engines::person::questions::wording::{holds_of_dismissal, parent_call};
 use crate::engines::person::questions::{missing_conditions, open_questions};
 use crate::engines::person::spec::{Answer, Entry, Holds, Role};
 use crate::error::{self, person as errors};
-use crate::pg::catalog;
 use crate::pg::catalog::constraints::KeyAction;
+use crate::pg::catalog::{self, columns};
 use crate::pg::query;
 use crate::pg::trees::expression::Expression;
 use pgrx::pg_sys::Oid;
@@ -40,6 +38,20 @@ pub fn declare_rows(table: Oid, column_name: &str, answer: Answer) {
         keys: ForeignKeys::read(),
     };
     let target = &answered.table;
+    // A line proposes none of several keys, and has a column such as `sender_id or recipient_id`.
+    let keys: Vec<_> = column_name.split(ALTERNATIVE).collect();
+    let is_column = |name: &&str| target.column(name).is_some();
+    if keys.len() > 1 && !is_column(&column_name) && keys.iter().any(is_column) {
+        if answer != Answer::No {
+            let table = target.name.to_string();
+            error::raise(errors::several_keys(&table, column_name));
+        }
+        for key in keys.into_iter().filter(is_column) {
+            declare_rows(table, key, answer);
+        }
+        return;
+    }
+
     match answered.referencing_key(column_name) {
         Some(_) if answer == Answer::Personal => column_answer::refuse_key(target, column_name),
         None if answer == Answer::Personal => column_answer::declare_personal(target, column_name),
@@ -146,24 +158,19 @@ impl AnsweredTable {
                 self.exporting(column, answer)
             }
         };
-        // Keep what `declare_personal_data` has excluded or covered.
-        let old = map::declared(column.table, &column.name).unwrap_or_default();
-        if answer == Answer::No && (old.holds != entry.holds || old.key().is_empty()) {
-            self.refuse_dismissed_id(column);
-        }
-        for (name, roles) in old.columns {
-            let own = entry.columns.entry(name).or_default();
-            own.retain(|role| !roles.contains(role) && *role != Role::Excluded);
-            own.extend(roles);
-        }
-        let has_own_line = self.holds(column) == Holds::Person && default.is_none();
-        declare(column.table, entry);
+        // Keep what `declare_personal_data` has covered, or has named in `dated_by`.
+        let mut old = map::declared(column.table, &column.name).unwrap_or_default();
+        let is_kept = |role: &Role| matches!(role, Role::Covered | Role::Date);
+        old.columns.retain(|_, roles| roles.iter().any(is_kept));
+        entry.columns.extend(old.columns);
 
+        let has_own_line = defaults::holds_ids(column, &self.keys) && default.is_none();
+        declare(column.table, entry);
         if !has_own_line {
             self.store_open_defaults(|_| true);
         } else if !only_acts(&column.name) {
-            // Leave the table's other line to its own answer. But after `no` for a `user_id`
-            // without a foreign key, the table's keys to parents would raise a new one.
+            // Leave the table's other line to its own answer. But after `no` for a key to
+            // `auth.users`, the table's keys to parents would raise a new one.
             self.store_open_defaults(|open| !open.contains(&OfferKind::Party));
         }
     }
@@ -201,11 +208,21 @@ impl AnsweredTable {
             defaults::assign_people(std::slice::from_mut(&mut link), &declared, &self.keys);
         }
 
+        // The rows of a polymorphic key belong to any exported row, unless they have their own person.
+        let old = map::declared(column.table, &column.name);
+        link.entry.follows_types = match &old {
+            Some(old) if matches!(old.holds, Holds::Person | Holds::Parent) => old.follows_types,
+            _ => is_plain_id && self.is_polymorphic_child(column),
+        };
+        if link.entry.follows_types && !is_named_like_a_person(column) {
+            link.entry.holds = Holds::Parent;
+            return link.entry;
+        }
+
         // An earlier declaration may say what the schema does not show, such as the parent of a
         // column without a foreign key.
-        if let Some(old) = map::declared(column.table, &column.name)
+        if let Some(old) = old
             && (old.parent.is_some() || old.condition.is_some() || old.holds == Holds::Address)
-            && !(is_plain_id && has_former_guess(&old, &link))
         {
             return Entry {
                 condition: (old.condition.clone()).or_else(|| self.condition_for_parent(&old)),
@@ -221,6 +238,14 @@ impl AnsweredTable {
                 self.stored(type_condition(&self.table, &column.name, &link.people));
         }
         link.entry
+    }
+
+    fn is_polymorphic_child(&self, column: &ColumnRef) -> bool {
+        let is_party =
+            |link: &Link| link.table.oid == column.table && link.is_direct() && !link.is_acting();
+        TypeColumn::of(&self.table, &column.name).is_some()
+            && !defaults::declared().is_empty()
+            && !map::links_without(column).iter().any(is_party)
     }
 
     /// Returns the condition for a polymorphic key whose table of people `declare_parent` has named.
@@ -265,35 +290,7 @@ impl AnsweredTable {
         }
     }
 
-    /// Refuses `no` for a `user_id` without a foreign key. It could mean that the person must not see
-    /// the rows, or that the column has the ids of another system, and only the first may erase.
-    fn refuse_dismissed_id(&self, column: &ColumnRef) {
-        let mut link =
-            Link::of_default(self.table.clone(), &column.name, Holds::Person, &self.keys);
-        // `doctor()` asks neither about a nullable `updated_by`, nor about `users.inviter_id`.
-        if link.action.is_some()
-            || link.is_nullable && only_acts(&column.name)
-            || defaults::key_of(column.table).is_some()
-            || !is_look_alike(column)
-        {
-            return;
-        }
-
-        defaults::assign_people(
-            std::slice::from_mut(&mut link),
-            &defaults::declared(),
-            &self.keys,
-        );
-        link.entry.condition = type_condition(&self.table, &column.name, &link.people);
-        error::raise(errors::no_without_foreign_key(
-            &self.table.name.to_string(),
-            &column.name,
-            &link.call(false),
-            &wording::dismissal(&self.table, &column.name),
-        ));
-    }
-
-    /// Returns the declaration that exports nothing, and erases at most what the `default` does.
+    /// Returns the declaration that exports nothing, and erases at most the entries of deleted rows.
     fn not_exporting(&self, column: &ColumnRef, default: Option<&Link>) -> Entry {
         let keeping = |holds| Entry {
             stays: true,
@@ -302,28 +299,36 @@ impl AnsweredTable {
         };
         match default {
             Some(link)
-                if link.erasure_scope() == ErasureScope::Nothing
+                if link.is_acting()
+                    && link.is_nullable
                     && link.action != Some(KeyAction::Reset) =>
             {
                 keeping(link.entry.holds)
             }
             Some(link) => unexported(&column.name, link.entry.holds),
-            // `holds => 'nobody'` could leave another key as the table's only one to people, which
-            // is exported by default.
+            // `holds => 'nobody'` would also keep `verify_erasure` from searching the column.
             None if defaults::holds_ids(column, &self.keys) => keeping(Holds::Person),
             None => dismissal(&self.table, &column.name),
         }
     }
 
-    /// Declares the defaults of the keys for which the table still has a line, so that only a key of
+    /// Answers `no` for the keys for which the table still has a line, so that only a key of
     /// a later migration raises a question. `is_settled` gets the kinds of these keys.
     fn store_open_defaults(&self, is_settled: impl Fn(&[OfferKind]) -> bool) {
         let table = self.table.oid;
         let is_undeclared = |column: &ColumnRef| map::declared(table, &column.name).is_none();
-        let own_keys = || self.keys.iter().filter(|key| key.child.table == table);
+        let may_be_open = |name: String| {
+            let column = ColumnRef::new(table, &name);
+            let is_key = self.keys.action(&column).is_some()
+                || is_named_like_an_id(&name) && self.table.primary_key() != [name.as_str()];
+            is_key && is_undeclared(&column)
+        };
 
         // Repeat, because storing a key such as `login_id` can open the keys to parents.
-        while own_keys().any(|key| is_undeclared(&key.child)) {
+        while columns::all(table)
+            .into_iter()
+            .any(|one| may_be_open(one.name))
+        {
             let offers = open_questions::offers();
             let (columns, kinds): (Vec<_>, Vec<_>) = offers
                 .iter()
@@ -352,7 +357,7 @@ impl AnsweredTable {
 
 /// Returns false for a default in a table of another owner, which no export or erasure follows.
 fn is_followed_default(link: &Link) -> bool {
-    link.is_default() && link.withheld != Some(Withheld::OtherOwner)
+    link.is_default() && link.case != LinkCase::OtherOwner
 }
 
 fn unexported(column: &str, holds: Holds) -> Entry {
@@ -367,16 +372,4 @@ fn unexported(column: &str, holds: Holds) -> Entry {
 /// Returns the declaration that a column leads to no person.
 fn dismissal(table: &Table, column: &str) -> Entry {
     unexported(column, holds_of_dismissal(table, column))
-}
-
-/// Checks whether `old` has the condition that `declare_rows` guessed up to release 0.11.0, such as
-/// `actor_type = 'User'`. A repeated call replaces it by one that accepts every spelling.
-fn has_former_guess(old: &Entry, link: &Link) -> bool {
-    if old.answer.is_none() || old.parent.is_some() {
-        return false;
-    }
-    describe_type_condition(link).is_some_and(|text| {
-        let guess = parse_expression(&link.table, || text.clone());
-        guess.is_ok_and(|guess| old.condition == Some(guess.sql))
-    })
 }

@@ -1,9 +1,9 @@
 //! Validates and stores a call of `declare_personal_data` or `declare_parent`, which says how a
 //! column links its rows to a person. An [`Entry`] contains the call's arguments.
 
-use super::migrations;
+use super::{exclusions, migrations, plain};
 use crate::attachment::table::Table;
-use crate::attachment::{module_script, secrets, stored_rules};
+use crate::attachment::{module_script, stored_rules};
 use crate::engines::audit::log_copies::queue;
 use crate::engines::audit::log_copies::stopped;
 use crate::engines::person::map::foreign_keys::ForeignKeys;
@@ -12,7 +12,7 @@ use crate::engines::person::map::polymorphic::TypeColumn;
 use crate::engines::person::map::{defaults, former, search};
 use crate::engines::person::questions::look_alikes::is_look_alike;
 use crate::engines::person::questions::{unerasable, unmet_conditions};
-use crate::engines::person::spec::{Entry, Holds, Role};
+use crate::engines::person::spec::{Entry, Holds};
 use crate::engines::person::{export, map};
 use crate::error::{self, person as errors};
 use crate::state::module_tables;
@@ -40,9 +40,14 @@ pub fn declare(table: Oid, mut entry: Entry) {
     if !module_script::is_running() {
         entry.confirmed = link.may_hold_values() && confirm_id(&link, is_repair);
         refuse_second_target(&link);
-        store_secrets(&link.table, &mut entry);
+        let own = Table::existing(table);
+        if !module_tables::contains(&own.name) {
+            exclusions::inherit(&own, &mut entry);
+            exclusions::add_secrets(&own, &mut entry);
+        }
         entry.accepts_unmet_condition = unmet_conditions::is_accepted_by_repeating(&link);
         if link.ignores_table() {
+            plain::remove_from_table(table);
             entry.known_keys = Some(
                 ForeignKeys::of_table(table)
                     .iter()
@@ -52,8 +57,8 @@ pub fn declare(table: Oid, mut entry: Entry) {
         }
         // A first answer `no` of `declare_rows` only confirms the default, under which a dropped
         // foreign key still erases the older entries.
-        let confirms_default =
-            entry.answer.is_some() && map::declared(table, &entry.key()).is_none();
+        let confirms_default = entry.answer.is_some()
+            && map::declared(table, &entry.key()).is_none_or(|old| old.is_plain);
         if (entry.stays || entry.holds == Holds::Nobody) && !confirms_default {
             former::forget(table, (!link.ignores_table()).then_some(&entry.key()));
         }
@@ -88,29 +93,6 @@ fn confirm_id(link: &Link, is_repair: bool) -> bool {
         error::raise(errors::not_an_id(&table, &column.name));
     }
     false
-}
-
-/// Adds the columns that look like secrets, or did at the previous declaration, to an exported
-/// `entry`. Those that it excludes count too, because a later call may omit `exclude`. Those that it
-/// names otherwise, as in `covers`, keep their role.
-fn store_secrets(table: &Table, entry: &mut Entry) {
-    let is_of_module = module_script::is_running() || module_tables::contains(&table.name);
-    if !entry.exported || entry.holds == Holds::Owned || is_of_module {
-        return;
-    }
-    let mut names = secrets::suspects(table.oid, &[]);
-    if let Some(old) = map::declared(table.oid, &entry.key()) {
-        names.extend(old.columns_with(Role::Secret));
-    }
-    for name in names
-        .into_iter()
-        .filter(|name| table.column(name).is_some())
-    {
-        let roles = entry.columns.entry(name).or_default();
-        if roles.iter().all(|role| *role == Role::Excluded) {
-            roles.push(Role::Secret);
-        }
-    }
 }
 
 /// Returns the table of people that the column's present declaration has resolved, or that

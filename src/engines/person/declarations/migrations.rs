@@ -7,7 +7,7 @@
 //! `orders.user_id` also removes the link `items.order_id`. So the event triggers compare the whole
 //! map before and after each statement that could remove a link.
 
-use super::renamed_secrets;
+use super::exclusions;
 use crate::attachment::module_script;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::EntryNames;
@@ -100,7 +100,7 @@ pub fn before_statement(event: &DdlEvent) {
     let Some(command) = event.command() else {
         return;
     };
-    renamed_secrets::refuse(&command);
+    exclusions::refuse_column_rename(&command);
     if let Some(before) = read_map_before(&command) {
         RUNNING.with_borrow_mut(|all| all.insert(id, before));
     }
@@ -137,7 +137,6 @@ pub fn after_statement(event: &DdlEvent) {
                 let table = link.table.oid;
                 match logs.get(&table) {
                     _ if stays => (),
-                    Some(logs) if logs.is_empty() && Table::of(table).is_none() => (),
                     Some(logs) => description.store(logs, end),
                     // Date the link at the statement's start (`at`). The log resolves column names
                     // by time, and at the statement's end it may already list the column as
@@ -182,6 +181,7 @@ fn personal_columns_of(link: &Link) -> Vec<(i16, DroppedColumn)> {
 /// Adds the new names of renamed tables to `former_link`. Each pair is a table before and after.
 pub fn follow_renames(renamed: &[[Table; 2]]) {
     if !module_script::is_running() && state::has_table(former::TABLE) {
+        renamed.iter().for_each(exclusions::refuse_table_rename);
         let names = renamed
             .iter()
             .map(|[former, now]| (former.name.clone(), now.name.clone()));
@@ -268,18 +268,17 @@ fn audited_links() -> Vec<AuditedLink> {
     } else {
         AuditedTable::tables()
     };
-    // Reading the map is slow. Without a table of people, skip it unless there is `auth.users`, and
-    // some table is audited with `erasable => true`.
-    let has_use = |table: &Oid| AuditedTable::erasable(*table).is_some();
-    if all_people.iter().all(Option::is_none) && !audited.iter().any(has_use) {
+    // Reading the map is slow, so skip it unless some table is audited with `erasable => true`.
+    if !audited
+        .iter()
+        .any(|table| AuditedTable::erasable(*table).is_some())
+    {
         return Vec::new();
     }
 
     let mut found = Vec::new();
     for link in Snapshot::Latest.run(map::links) {
-        // An export must fail once a table that it had by default has lost its foreign key.
-        let is_exported = link.is_default() && link.entry.exported && link.action.is_some();
-        if (audited.contains(&link.table.oid) || is_exported) && is_worth_storing(&link) {
+        if audited.contains(&link.table.oid) && is_worth_storing(&link) {
             let served = all_people
                 .iter()
                 .copied()

@@ -3,7 +3,7 @@
 //! A *link* is a column of the personal data map that references a person, directly
 //! (`orders.user_id`) or through parent rows (`items.order_id`).
 
-use super::migrations;
+use super::{migrations, plain};
 use crate::attachment::feature::Engine;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
@@ -26,24 +26,39 @@ use crate::pg::rows::row::TriggerTuple;
 use pgrx::pg_sys::Oid;
 use pgrx::{PgLogLevel, PgTrigger};
 
-/// Marks `table` as a table of people, and returns the links that lead to it, except those of owned
-/// rows (`holds => 'owned'`). Sends one notice if `doctor()` has questions about them. Raises an
-/// error unless the table has a single-column primary key.
+/// Marks `table` as a table of people, and stores the plain answers unless it is or was one already.
+/// Returns the links that export its people's rows, and sends a notice if `doctor()` has questions.
 pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
     let name = qualified_name(&map::open_own(table));
     let Ok([key]) = <[String; 1]>::try_from(Table::existing(table).primary_key()) else {
         error::raise(errors::no_key_of_people(&name))
     };
-    let deleted_if = store::read::<People>(table).and_then(|old| old.deleted_if);
-    let people = People { key, deleted_if };
+    let target = Table::existing(table);
+    let old = store::read::<People>(table);
+    let stored = stored_rules::definitions::<People>(&target.name);
+    let earlier = old.as_ref().or(stored.first());
+    let people = People {
+        key,
+        deleted_if: old.as_ref().and_then(|old| old.deleted_if.clone()),
+        has_plain_answers: earlier.is_none_or(|earlier| earlier.has_plain_answers),
+    };
     check::require_valid(table, &people);
-    let is_repair = !stored_rules::definitions::<People>(&Table::existing(table).name).is_empty();
-    unerasable::check_declaration(table, is_repair, || store::write(table, &people));
+    unerasable::check_declaration(table, !stored.is_empty(), || {
+        store::write(table, &people);
+        if earlier.is_none() {
+            let keys = plain::keys(&target, engines);
+            let tables = keys.iter().map(|key| key.table.oid);
+            SetupLocks::default().block_writers(tables).acquire();
+            for key in keys {
+                plain::store(&key.table, &key.column.name);
+            }
+        }
+    });
 
     let mut links = map::links();
     links.retain(|link| link.leads_to(Some(table)));
     migrations::store_stopped_links(&links);
-    links.retain(|link| !link.is_owned());
+    links.retain(|link| link.entry.exported && !link.is_owned() && !link.is_typed());
 
     let all_open = open_questions::all(engines).into_iter();
     let open = all_open.filter(|open| open.people == name);
@@ -62,6 +77,7 @@ pub fn undeclare(table: Oid) -> bool {
 
     discards::refuse_for_all(table);
     former::forget_people(table);
+    plain::remove_for_people(table);
     store::take::<People>(table).is_some()
 }
 

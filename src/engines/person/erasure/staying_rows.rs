@@ -93,7 +93,7 @@ pub struct StayingRows<'a> {
 
 /// Checks whether [`StayingRows`] looks for personal values in the rows of `link`.
 pub fn is_visited(link: &Link) -> bool {
-    has_staying_rows(link) && !link.is_guess() || former::is_dropped_personal_key(link)
+    has_staying_rows(link) && !link.lacks_answer() || former::is_dropped_personal_key(link)
 }
 
 impl StayingRows<'_> {

@@ -3,9 +3,8 @@
 //!
 //! A *link* is a column of the personal data map that references a person, directly
 //! (`orders.user_id`) or through parent rows (`items.order_id`). An erasure cannot be undone, so
-//! the less certain it is that a link identifies the row's owner, the less it erases.
+//! only a stored answer erases the entries of a live row.
 
-use super::column_names::only_acts;
 use crate::pg::catalog::constraints::KeyAction;
 use serde::{Deserialize, Serialize};
 
@@ -38,8 +37,7 @@ pub enum Declaration {
     Kept,
 }
 
-/// Classifies a link by its declaration, or else by its name and its table's foreign keys. The case
-/// determines the [`ErasureScope`]: a lone `user_id` erases more than a `reviewer_id`.
+/// Says which answer a link has, which determines its [`ErasureScope`].
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum LinkCase {
     Declared(Declaration),
@@ -49,25 +47,14 @@ pub enum LinkCase {
     /// The first primary key column, declared with `holds => 'nobody'`. The map then derives no
     /// links from the table's foreign keys.
     NobodysTable,
-    /// The table's only foreign key to people, such as `orders.user_id`, or a person's id that is
-    /// the table's primary key. The row is assumed to belong to that person.
-    LoneKey,
-    /// The table's only key to people, whose rows may be somebody else's, as those of
-    /// `patients.physician_id` or of a non-cascading `created_by` are.
-    DoubtedKey,
-    /// The table's only key to people, which does not cascade and is named like `updated_by`.
-    LoneActor,
-    /// A key that does not cascade and is named like `updated_by`, in a table that has other keys
-    /// to people, or has a different owner than the table of people.
-    FurtherActor,
-    /// One of a table's several keys to people, such as `sender_id` beside `recipient_id`. At most
-    /// the entries of deleted rows are erased.
-    OneOfSeveral,
-    /// A key to a row that should not outlive the person, such as `items.order_id`. Its table has
-    /// no key to people, other than keys like `updated_by`.
-    Child,
+    /// A foreign key such as `orders.user_id`, whose answer `declare_people` has stored.
+    Plain,
+    /// A foreign key without an answer. It exports nothing.
+    Open,
+    /// An undeclared key from a table of people to its own people, such as `users.inviter_id`. It
+    /// needs no answer, because one person's row is never another's.
+    WithinPeople,
     /// An undeclared key in a table that belongs to a different role than the table of people.
-    /// Erasures skip it until it is declared.
     OtherOwner,
     /// A column that is not on the map, such as a `user_id` without a foreign key. It erases
     /// nothing, but `status()` asks about it and `verify_erasure` searches it.
@@ -75,23 +62,6 @@ pub enum LinkCase {
 }
 
 impl LinkCase {
-    /// Refines the case by the column's name: a `LoneKey` named `updated_by` becomes a `LoneActor`.
-    /// The name is ignored if the column has ON DELETE CASCADE, or no foreign key.
-    pub fn with_name(self, column: &str, on_delete: Option<KeyAction>) -> LinkCase {
-        if matches!(on_delete, None | Some(KeyAction::Cascade)) {
-            return self;
-        }
-        match self {
-            Self::LoneKey if only_acts(column) => Self::LoneActor,
-            Self::OneOfSeveral | Self::OtherOwner if only_acts(column) => Self::FurtherActor,
-            _ => self,
-        }
-    }
-
-    pub fn is_actor(self) -> bool {
-        matches!(self, Self::LoneActor | Self::FurtherActor)
-    }
-
     pub fn erasure_scope(self, key: KeyRules) -> ErasureScope {
         let is_reset = key.on_delete == Some(KeyAction::Reset);
         match self {
@@ -101,18 +71,13 @@ impl LinkCase {
                 Declaration::Shared | Declaration::Unexported => ErasureScope::Deleted,
                 Declaration::Kept => ErasureScope::Nothing,
             },
-            Self::LoneKey if is_reset => ErasureScope::All,
-            Self::LoneKey => ErasureScope::Named,
-            Self::DoubtedKey => ErasureScope::Deleted,
-            Self::LoneActor | Self::FurtherActor if is_reset || key.is_nullable => {
-                ErasureScope::Nothing
-            }
-            Self::LoneActor | Self::FurtherActor => ErasureScope::Deleted,
-            Self::OneOfSeveral | Self::Child | Self::OtherOwner if is_reset => {
-                ErasureScope::Nothing
-            }
-            Self::OneOfSeveral | Self::Child | Self::OtherOwner => ErasureScope::Deleted,
-            Self::NobodysTable | Self::Unmapped => ErasureScope::Nothing,
+            Self::Plain => ErasureScope::Named,
+            Self::Open if key.is_required() => ErasureScope::Deleted,
+            Self::Open
+            | Self::WithinPeople
+            | Self::OtherOwner
+            | Self::NobodysTable
+            | Self::Unmapped => ErasureScope::Nothing,
         }
     }
 }
@@ -125,6 +90,17 @@ pub struct KeyRules {
     pub is_nullable: bool,
 }
 
+impl KeyRules {
+    /// Checks whether the row must be deleted, or get another value, with the row that it references.
+    fn is_required(&self) -> bool {
+        match self.on_delete {
+            Some(KeyAction::Cascade) => true,
+            Some(KeyAction::Reset) => false,
+            Some(KeyAction::Refuse) | None => !self.is_nullable,
+        }
+    }
+}
+
 #[cfg(test)]
 mod claims_of_cases {
     use super::Declaration::*;
@@ -135,7 +111,7 @@ mod claims_of_cases {
 
     /// Returns the column's erasure scope for four kinds of foreign key: ON DELETE CASCADE, NO
     /// ACTION with NOT NULL, NO ACTION on a nullable column, and SET NULL.
-    fn taken(case: LinkCase, column: &str) -> [ErasureScope; 4] {
+    fn taken(case: LinkCase) -> [ErasureScope; 4] {
         let keys = [
             (Cascade, false),
             (Refuse, false),
@@ -143,9 +119,8 @@ mod claims_of_cases {
             (Reset, true),
         ];
         keys.map(|(action, is_nullable)| {
-            let on_delete = Some(action);
-            case.with_name(column, on_delete).erasure_scope(KeyRules {
-                on_delete,
+            case.erasure_scope(KeyRules {
+                on_delete: Some(action),
                 is_nullable,
             })
         })
@@ -153,26 +128,20 @@ mod claims_of_cases {
 
     #[test]
     fn each_column_takes_the_entries_that_the_manual_lists() {
-        let of_deleted_rows = [Deleted, Deleted, Deleted, Nothing];
-        for (case, column, expected) in [
-            (LoneKey, "updated_by", [Named, Deleted, Nothing, Nothing]),
-            (LoneKey, "reviewer_id", [Named, Deleted, Nothing, Nothing]),
-            (OneOfSeveral, "editor", [Deleted, Deleted, Nothing, Nothing]),
-            (OneOfSeveral, "recipient_id", of_deleted_rows),
-            (OneOfSeveral, "created_by", of_deleted_rows),
-            (DoubtedKey, "physician_id", [Deleted; 4]),
-            (LoneKey, "user_id", [Named, Named, Named, All]),
-            (Child, "post_id", of_deleted_rows),
-            (Child, "reviewer_note_id", of_deleted_rows),
-            (Unmapped, "user_id", [Nothing; 4]),
-            (Declared(Exported), "updated_by", [All; 4]),
-            (Declared(Unexported), "user_id", of_deleted_rows),
-            (Declared(Shared), "user_id", [Deleted; 4]),
-            (Declared(Kept), "user_id", [Nothing; 4]),
-            (OwnedRow(Exported), "id", [All; 4]),
-            (NobodysTable, "id", [Nothing; 4]),
+        for (case, expected) in [
+            (Plain, [Named; 4]),
+            (Open, [Deleted, Deleted, Nothing, Nothing]),
+            (WithinPeople, [Nothing; 4]),
+            (OtherOwner, [Nothing; 4]),
+            (Unmapped, [Nothing; 4]),
+            (Declared(Exported), [All; 4]),
+            (Declared(Unexported), [Deleted, Deleted, Deleted, Nothing]),
+            (Declared(Shared), [Deleted; 4]),
+            (Declared(Kept), [Nothing; 4]),
+            (OwnedRow(Exported), [All; 4]),
+            (NobodysTable, [Nothing; 4]),
         ] {
-            assert_eq!(taken(case, column), expected, "{case:?} {column}");
+            assert_eq!(taken(case), expected, "{case:?}");
         }
     }
 }

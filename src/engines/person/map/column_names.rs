@@ -22,17 +22,6 @@ pub fn only_acts(column: &str) -> bool {
     words.iter().any(|word| is_in(ACTORS, word)) || words.windows(2).any(is_deed)
 }
 
-/// Words for a person to whom somebody else has done something, often without their knowledge.
-const TARGETS: &str = "blocked blockee muted ignored hidden banned reported flagged followed followee liked likee \
-                       viewed visited rated reviewed reviewee target";
-
-/// Checks for a name like `blocked_id` or `reported_user_id`, but not `blocked_by`.
-pub fn is_target(column: &str) -> bool {
-    let words = words(column);
-    let is_listed = |word: &String| TARGETS.split_whitespace().any(|one| one == word);
-    words.iter().any(is_listed) && words.iter().all(|word| word != "by")
-}
-
 /// Checks whether the column is named like a key to the table, as `user_id` and `targetUserId` are
 /// to `auth_users`.
 pub fn refers_to(column: &str, table: &str) -> bool {
@@ -177,22 +166,23 @@ fn ends_in_one_of(column: &str, endings: &str) -> bool {
     (0..words.len()).any(|start| is_listed(words[start..].concat()))
 }
 
-/// Checks whether a key to `table` is named after that table, or like an author or owner.
-/// `physician_id` is not, so its rows may describe other people.
-pub fn suggests_an_owner(column: &str, table: &str) -> bool {
-    let nouns = words(table);
-    let is_owner = |word: &String| {
-        let noun = word.trim_end_matches("id").trim_end_matches("name");
-        nouns.iter().any(|own| spells_table(noun, own))
-            || [
-                WRITERS,
-                AUTHORSHIP,
-                "person account buyer recipient writer uid",
-            ]
-            .iter()
-            .any(|list| list.split(' ').any(|one| one == noun || one == word))
+/// The nouns that name a row's own person, whatever the table of people is called.
+const PLAIN_OWNERS: &str = "user author owner buyer member customer account person";
+
+/// Checks whether a key to the column `referenced` of `people` is named after that table, or like an
+/// owner, without another word. `user_id` and `authorId` are, but `physician_user_id` is not.
+pub fn is_exact_name(column: &str, people: &str, referenced: &str) -> bool {
+    let name = words(column).concat();
+    let last_word = words(people).pop().unwrap_or_default();
+    let is_owner = |noun: &str| {
+        PLAIN_OWNERS.split(' ').any(|owner| owner == noun)
+            || spells_table(noun, people)
+            || spells_table(noun, &last_word)
     };
-    words(column).iter().any(is_owner)
+
+    let endings = ["", "id", "uuid", &words(referenced).concat()];
+    let mut nouns = endings.iter().filter_map(|end| name.strip_suffix(end));
+    nouns.any(is_owner) && !only_acts(column) && !is_creator(column)
 }
 
 /// Checks whether the name has a word for a person before `id`, as `owner_id` does.
@@ -226,35 +216,4 @@ pub fn has_revisions(table: &str) -> bool {
     let ends_in = |ending: &&str| last.trim_end_matches('s').ends_with(ending);
     let endings = ["version", "revision", "history", "historie", "edit"];
     endings.iter().any(ends_in) && !["conversion", "credit"].iter().any(ends_in)
-}
-
-/// Guesses the name of a table's Rails model: `AdminUser` for `admin_users`. Returns two names if
-/// the plural is ambiguous: `parties` comes from `Party`, but `rookies` from `Rookie`. The guess is
-/// wrong for irregular plurals such as `children`.
-pub fn models_of(table: &str) -> Vec<String> {
-    let capitalized = |word: String| {
-        let mut letters = word.chars();
-        String::from_iter(
-            letters
-                .next()
-                .into_iter()
-                .flat_map(char::to_uppercase)
-                .chain(letters),
-        )
-    };
-    let name: String = words(table).into_iter().map(capitalized).collect();
-
-    let endings: [(&str, &[&str]); 5] = [
-        ("People", &["Person"]),
-        ("ies", &["y", "ie"]),
-        ("ches", &["ch"]),
-        ("sses", &["ss"]),
-        ("s", &[""]),
-    ];
-    for (plural, singulars) in endings {
-        if let Some(stem) = name.strip_suffix(plural) {
-            return singulars.iter().map(|end| format!("{stem}{end}")).collect();
-        }
-    }
-    vec![name]
 }

@@ -3,16 +3,16 @@
 //!
 //! After `declare_people('users')`, `users` is a *table of people*. `orders.user_id` then becomes a
 //! direct link, and `items.order_id` a link through the parent `orders`, unless these columns were
-//! declared explicitly. Defaults are never stored, so they reflect every migration.
+//! declared explicitly. Defaults reflect every migration, and are open until they have an answer.
 
 use super::case::{Declaration, LinkCase};
-use super::column_names::{is_creator, only_acts, refers_to, suggests_an_owner};
+use super::column_names::{only_acts, refers_to};
 use super::foreign_keys::{self, ColumnRef, ForeignKeys};
-use super::link::{Link, Withheld};
-use crate::attachment::secrets::table_looks_secret;
+use super::link::Link;
+use super::polymorphic;
 use crate::attachment::store;
 use crate::attachment::table::Table;
-use crate::engines::person::spec::{Holds, Id, People};
+use crate::engines::person::spec::{Entry, Holds, Id, People};
 use crate::pg::catalog;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::text::table_name::spells_table;
@@ -103,7 +103,8 @@ pub fn assign_people(links: &mut [Link], all: &[Declared], keys: &ForeignKeys) {
 }
 
 /// Appends the default links of all tables of people to `links`, which contains the declared ones.
-pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
+/// `plain` has the answers that `declare_people` has stored.
+pub fn add(links: &mut Vec<Link>, plain: &[Link], all: &[Declared], keys: &ForeignKeys) {
     assign_people(links, all, keys);
 
     let (holders, accounts) = id_columns(all, keys);
@@ -146,13 +147,14 @@ pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
     for (people, holders) in all.iter().zip(&holders) {
         let mut defaults = Defaults {
             links,
+            plain,
             people,
             keys,
             keys_to_people: &keys_to_people,
             ignored_tables: &ignored_tables,
         };
         defaults.add_direct_links(holders);
-        while defaults.add_children() {}
+        while defaults.add_children() || defaults.add_typed_links() {}
     }
 }
 
@@ -197,33 +199,9 @@ fn people_without_key(link: &Link, all: &[Declared]) -> Vec<Oid> {
     fitting.iter().map(|people| people.table.oid).collect()
 }
 
-/// Returns why the rows of a table's only key to people may not be that person's. It is `None` for
-/// a key such as `orders.user_id`, if that cascades or is NOT NULL.
-fn doubt_about_lone_key(link: &Link, people: &Table, keys: &ForeignKeys) -> Option<Withheld> {
-    let name = &link.column.name;
-    let is_named_after = |table: &Table| suggests_an_owner(name, &table.name.relation);
-    let has_other_role = || {
-        !is_named_after(people)
-            && link.table.primary_key() != [name.as_str()]
-            && keys.parent(&link.column).is_some_and(|parent| {
-                parent.referenced[0] != *name
-                    && !Table::of(parent.table).is_some_and(|table| is_named_after(&table))
-            })
-    };
-
-    if table_looks_secret(&link.table) {
-        Some(Withheld::Secret)
-    } else if link.can_outlive() && is_creator(name) {
-        Some(Withheld::Creator)
-    } else if link.can_outlive() && link.is_nullable {
-        Some(Withheld::Outliving)
-    } else {
-        has_other_role().then_some(Withheld::OtherRole)
-    }
-}
-
 struct Defaults<'a> {
     links: &'a mut Vec<Link>,
+    plain: &'a [Link],
     people: &'a Declared,
     keys: &'a ForeignKeys,
     /// The columns that identify a person in any table of people or in `auth.users`. If a table has
@@ -254,16 +232,12 @@ impl Defaults<'_> {
                 .filter(|other| other.table == column.table)
                 .count();
             let is_shared = self.count_keys_to_people(column.table) + others > 1 && !is_own_row();
-            if is_shared {
-                self.add(column, holds, LinkCase::OneOfSeveral)
-            } else {
-                self.add(column, holds, LinkCase::LoneKey)
-            };
+            self.add(column, holds, is_shared);
         }
 
         for column in &indirect {
             if self.count_keys_to_people(column.table) > 0 {
-                self.add(column, Holds::Parent, LinkCase::OneOfSeveral);
+                self.add(column, Holds::Parent, true);
             }
         }
     }
@@ -334,9 +308,33 @@ impl Defaults<'_> {
                 && !self.links.iter().any(is_named)
                 && !key.is_optional()
             {
-                has_grown |= self.add(&key.child, Holds::Parent, LinkCase::Child);
+                has_grown |= self.add(&key.child, Holds::Parent, false);
             }
         }
+        has_grown
+    }
+
+    /// Adds a link from each answered polymorphic key to each exported table that it can reference.
+    /// Returns false if there was nothing to add.
+    fn add_typed_links(&mut self) -> bool {
+        let people = self.people.table.oid;
+        let is_key = |link: &&Link| link.entry.follows_types && !link.is_typed();
+        let is_parent = |link: &&Link| link.entry.exported && link.leads_to(Some(people));
+
+        let mut added = Vec::<Link>::new();
+        for key in self.links.iter().filter(is_key) {
+            for Link { table, .. } in self.links.iter().filter(is_parent) {
+                let is_same = |link: &Link| link.column == key.column && link.is_child_of(table);
+                // A key that holds a person's id has its own condition for a table of people.
+                let is_covered = key.entry.holds == Holds::Person && key_of(table.oid).is_some();
+                if !is_covered && !self.links.iter().chain(&added).any(is_same) {
+                    added.extend(polymorphic::typed_link(key, table));
+                }
+            }
+        }
+
+        let has_grown = !added.is_empty();
+        self.links.extend(added);
         has_grown
     }
 
@@ -362,7 +360,7 @@ impl Defaults<'_> {
 
     /// Adds a default link for the column. Returns false if the column already has a link, or if
     /// its table was dropped or declared free of personal data.
-    fn add(&mut self, column: &ColumnRef, holds: Holds, mut case: LinkCase) -> bool {
+    fn add(&mut self, column: &ColumnRef, holds: Holds, is_one_of_several: bool) -> bool {
         let people = &self.people.table;
         if let Some(link) = self
             .links
@@ -379,38 +377,31 @@ impl Defaults<'_> {
         else {
             return false;
         };
-        if table.owner != people.owner {
-            case = LinkCase::OtherOwner;
-        }
 
-        let mut link = Link::of_default(table, &column.name, holds, self.keys);
         let is_key = *column == ColumnRef::new(people.oid, &self.people.key);
-        let action = match link.action {
-            Some(action) if !is_key => action,
-            _ => KeyAction::Cascade,
-        };
-        link.case = match case.with_name(&column.name, link.action) {
-            // The primary key of the table of people identifies the row's owner, even if its name,
-            // such as `editors.editor_id`, suggests somebody who only worked on the row.
-            named if is_key && named.is_actor() => case,
-            named => named,
-        };
-
-        link.withheld = match link.case {
-            _ if case == LinkCase::OtherOwner => Some(Withheld::OtherOwner),
-            LinkCase::LoneActor | LinkCase::FurtherActor => Some(Withheld::Acting),
-            LinkCase::OneOfSeveral => Some(Withheld::Several),
-            LinkCase::Child => Some(Withheld::Indirect),
-            _ if is_key => None,
-            _ => doubt_about_lone_key(&link, people, self.keys),
-        };
-        if link.case == LinkCase::LoneKey && link.withheld.is_some() {
-            link.case = LinkCase::DoubtedKey;
-        }
-        link.entry.exported = link.withheld.is_none();
-        link.entry.erasure = Some(foreign_keys::describe_on_delete(action));
+        let mut link = Link::of_default(table, &column.name, holds, self.keys);
         link.people = vec![people.oid];
+        link.entry.exported = false;
+        link.is_one_of_several = is_one_of_several;
 
+        let plain = self.plain.iter().find(|plain| plain.column == *column);
+        if link.table.owner != people.owner {
+            link.case = LinkCase::OtherOwner;
+        } else if let Some(plain) = plain.filter(|_| link.is_direct()) {
+            link.case = LinkCase::Plain;
+            link.entry = Entry {
+                holds,
+                ..plain.entry.clone()
+            };
+        } else if link.table.oid == people.oid && !is_key {
+            link.case = LinkCase::WithinPeople;
+        } else {
+            link.case = LinkCase::Open;
+        }
+
+        let action = link.action.filter(|_| !is_key);
+        let action = action.unwrap_or(KeyAction::Cascade);
+        link.entry.erasure = Some(foreign_keys::describe_on_delete(action));
         self.links.push(link);
         true
     }

@@ -12,7 +12,7 @@
 
 use super::case::{Declaration, ErasureScope, LinkCase};
 use super::condition::{ConditionValues, LoggedCondition};
-use super::foreign_keys::{ColumnRef, ForeignKeys, Parent};
+use super::foreign_keys::{ForeignKeys, Parent};
 use super::link::{Ended, Link};
 use super::personal_columns::{DroppedColumn, ValueColumn};
 use crate::attachment::argument;
@@ -27,7 +27,7 @@ use pgrx::Uuid;
 use pgrx::datum::TimestampWithTimeZone;
 use pgrx::pg_sys::Oid;
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet};
 
 pub const TABLE: &str = "former_link";
 
@@ -112,9 +112,6 @@ pub struct FormerLink {
     has_other_party: bool,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     has_other_owner: bool,
-    /// The link exported its rows without a declaration.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    was_exported: bool,
     /// The condition of a polymorphic key. [`FormerLink::store`] replaces it by `met_by`.
     #[serde(skip)]
     condition: Option<LoggedCondition>,
@@ -151,7 +148,6 @@ impl FormerLink {
             dropped_columns: Vec::new(),
             has_other_party: link.has_other_party,
             has_other_owner: link.has_other_owner,
-            was_exported: link.is_default() && link.entry.exported,
             condition: condition.map(|sql| LoggedCondition::new(&link.table, sql)),
             met_by: None,
         }
@@ -167,8 +163,7 @@ impl FormerLink {
         }
     }
 
-    /// Inserts the link into `former_link`. Does nothing if it has no audit log left, unless its
-    /// rows were exported.
+    /// Inserts the link into `former_link`. Does nothing if it has no audit log left.
     pub fn store(mut self, logs: &[(Oid, EntryNames)], ended_at: TimestampWithTimeZone) {
         self.logs = logs
             .iter()
@@ -189,7 +184,7 @@ impl FormerLink {
             self.met_by = Some(met_by.into_iter().collect());
         }
 
-        if !self.logs.is_empty() || self.was_exported {
+        if !self.logs.is_empty() {
             state::as_owner_of(TABLE, || {
                 query::execute(
                     Uncached(INSERT),
@@ -439,13 +434,20 @@ pub fn merge(
             .iter()
             .map(|one| (&one.link, one.ended_at))
             .chain(neighbours.iter().map(|other| (other, NOW)))
+            // The type column of a polymorphic key shows the parent of each value, not its time.
+            .filter(|(other, _)| other.met_by.is_none() || !link.has_condition())
             .filter(|(other, _)| other.has_other_parent_than(link, people))
             .filter_map(|(other, at)| other.key_column(at))
             .collect();
     }
 
     for link in &mut former {
-        if let Some(present) = links.iter().find(|present| present.column == link.column)
+        let parent = |link: &Link| link.parent.as_ref().map(|parent| parent.table);
+        let is_successor = |present: &&Link| {
+            present.column == link.column
+                && (!present.entry.follows_types || parent(present) == parent(link))
+        };
+        if let Some(present) = links.iter().find(is_successor)
             && !link
                 .columns()
                 .iter()
@@ -465,33 +467,6 @@ pub fn merge(
 
     links.extend(former);
     links
-}
-
-/// Returns the existing columns through which the rows of `people` were exported by default before
-/// their link ended.
-pub fn exported_columns(people: Oid) -> HashSet<ColumnRef> {
-    let mut found = HashSet::new();
-    for StoredLink { link, .. } in read() {
-        if link.was_exported
-            && !link.is_forgotten
-            && link.leads_to(Some(people))
-            && let Some(table) = link.table.tables().next()
-            && let Some(column) = link.columns.first().and_then(|name| table.column(name))
-        {
-            found.insert(ColumnRef::new(table.oid, &column.name));
-        }
-    }
-    found
-}
-
-/// Checks whether a former link of the same column as `link` still erases log entries.
-pub fn still_erases(link: &Link) -> bool {
-    read().iter().any(|StoredLink { link: former, .. }| {
-        !former.is_forgotten
-            && former.takes != ErasureScope::Nothing
-            && former.table.has(&link.table.name)
-            && former.columns.first() == Some(&link.column.name)
-    })
 }
 
 /// Stops erasures from following the former links of one column, or of the whole table if `column`

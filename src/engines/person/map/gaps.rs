@@ -3,12 +3,14 @@
 //! They cannot import the code that finds these: it builds on both, and needs the list of all
 //! features. So the library registers it when it is loaded.
 
+use super::link::Link;
+use super::search::Person;
 use crate::attachment::table::Table;
 use pgrx::pg_sys::Oid;
 use std::sync::OnceLock;
 
 pub struct GapFinder {
-    pub require_complete_export: fn(&Table),
+    pub require_complete_export: fn(&Table, &Person, &[Link]),
     pub digest: fn(Oid) -> Option<String>,
 }
 
@@ -22,9 +24,9 @@ fn finder() -> &'static GapFinder {
     FINDER.get().expect("_PG_init registers the finder")
 }
 
-/// Raises 55000 if an answer could add rows to the exports of `people`.
-pub fn require_complete_export(people: &Table) {
-    (finder().require_complete_export)(people)
+/// Raises 55000 if an answer could add rows to the export of `person`, which follows `links`.
+pub fn require_complete_export(people: &Table, person: &Person, links: &[Link]) {
+    (finder().require_complete_export)(people, person, links)
 }
 
 /// Returns a hash of the open questions, which changes with each answer, or `None` if there are none.

@@ -1,8 +1,8 @@
 //! Reads and changes the personal data map, which is a list of links. A `link` is a column that
 //! references a person, directly or through parent rows.
 //!
-//! An owner declares some links, and `defaults` derives the others from the `foreign_keys`. A
-//! link's `case` decides which log entries are erased. `former` stores the links that a migration
+//! Only a stored answer makes a link export rows, and `defaults` derives the unanswered links from
+//! the `foreign_keys`. A link's `case` decides which log entries are erased. `former` stores the links that a migration
 //! has removed, which older entries still need.
 //! `search` finds a person's rows by following the links from parents to children.
 //! `personal_columns` decides which values are erased from the log although their row stays.
@@ -115,22 +115,19 @@ fn read_links(undeclared: Option<&ColumnRef>) -> Vec<Link> {
     with_standard_sql(|| {
         let entries = as_modules_owner(read).into_iter().flatten();
         let keys = ForeignKeys::read();
-        let mut links: Vec<_> = entries
+        let (plain, mut links): (Vec<_>, Vec<_>) = entries
             .map(|(table, entry)| Link::new(table, entry, &keys))
             .filter(|link| Some(&link.column) != undeclared)
-            .collect();
-        links.extend(
-            links
-                .iter()
-                .filter_map(|link| link.to_owned_rows(&keys))
-                .collect::<Vec<_>>(),
-        );
+            .partition(|link| link.entry.is_plain);
+        let owning = links.iter().filter(|link| link.entry.holds == Holds::Owned);
+        let owned: Vec<_> = owning.filter_map(|one| one.to_owned_rows(&keys)).collect();
+        links.extend(owned);
 
         let people = defaults::declared();
         if !people.is_empty() {
-            defaults::add(&mut links, &people, &keys);
+            defaults::add(&mut links, &plain, &people, &keys);
         }
-        for link in &mut links {
+        for link in links.iter_mut().filter(|link| !link.is_typed()) {
             link.lacks_condition = polymorphic::lacks_condition(link)
                 || condition::changed_comparison(&link.table, link.entry.condition.as_ref())
                     .is_some();
@@ -223,12 +220,16 @@ pub fn remove(table: pg_sys::Oid, key: &str) -> bool {
 }
 
 pub fn declared(table: pg_sys::Oid, key: &str) -> Option<Entry> {
-    let all = store::attachments::<Entry>(table);
-    let mut entries = all.iter().filter_map(|one| one.typed::<Entry>());
-    entries.find(|entry| entry.key() == key).cloned()
+    let mut entries = declarations(table).into_iter();
+    entries.find(|entry| entry.key() == key)
 }
 
-fn free_name(table: pg_sys::Oid, key: &str) -> String {
+pub fn declarations(table: pg_sys::Oid) -> Vec<Entry> {
+    let all = store::attachments::<Entry>(table);
+    all.iter().filter_map(|one| one.typed().cloned()).collect()
+}
+
+pub fn free_name(table: pg_sys::Oid, key: &str) -> String {
     let stem = format!("{TRIGGER}{}", &key[..key.floor_char_boundary(40)]);
     let taken = trigger::on(&[table]);
     let mut name = stem.clone();

@@ -107,7 +107,9 @@ impl ValueColumn {
             let name = column.name;
             let answer = match declared.iter().find(|entry| entry.key() == name) {
                 Some(entry) if entry.answer == Some(Answer::Personal) => ColumnAnswer::Personal,
-                Some(entry) if entry.holds == Holds::Nobody => ColumnAnswer::No,
+                Some(entry) if entry.holds == Holds::Nobody && !entry.unanswered => {
+                    ColumnAnswer::No
+                }
                 _ => ColumnAnswer::Missing,
             };
 
@@ -273,8 +275,7 @@ pub fn has_staying_rows(link: &Link) -> bool {
 /// Checks whether the link's rows are known to be the person's, so that a column named `email` has
 /// her address. That is not so for a letter's recipient, or for the clerk who entered a customer.
 pub fn finds_own_rows(link: &Link) -> bool {
-    let is_undeclared_creator = link.is_default() && is_creator(&link.column.name);
-    link.entry.exported && !is_undeclared_creator && !is_about_somebody_else(link)
+    link.entry.exported && !is_about_somebody_else(link)
 }
 
 /// Checks whether the link's rows are known to describe another person: a user whom the person has
@@ -286,7 +287,7 @@ fn is_about_somebody_else(link: &Link) -> bool {
 /// Returns the column `erasure` of `personal_data()`, which ends with the link's personal columns.
 pub fn describe_erasure(link: &Link) -> Option<String> {
     let erasure = link.entry.erasure.clone();
-    if !has_staying_rows(link) || link.is_guess() {
+    if !has_staying_rows(link) || link.lacks_answer() {
         return erasure;
     }
 

@@ -1,16 +1,17 @@
-//! Recognizes a polymorphic key that is declared without a condition. If `pages.owner_id` counted
-//! whatever `owner_type` says, user 1 would be exported and erased with the pages of team 1.
+//! Builds the conditions of polymorphic keys, and recognizes a key without one. If `pages.owner_id`
+//! counted whatever `owner_type` says, user 1 would be exported with the pages of team 1.
 
 use super::column_names::refers_to;
-use super::foreign_keys::{ColumnRef, ForeignKeys};
+use super::foreign_keys::{ColumnRef, ForeignKeys, Parent};
 use super::link::{Link, type_column};
 use crate::attachment::content_types::ContentTypes;
 use crate::attachment::table::Table;
 use crate::engines::person::spec::{Holds, Id};
 use crate::pg::catalog::lookup::RelationName;
-use crate::pg::catalog::{self, columns, quote_ident};
+use crate::pg::catalog::{self, columns, quote_ident, quote_literal};
 use crate::state::module_tables;
 use crate::text::generic_key::{self, CONTENT_TYPES, is_content_type_of};
+use crate::text::table_name;
 use pgrx::pg_sys::Oid;
 
 pub fn lacks_condition(link: &Link) -> bool {
@@ -46,6 +47,53 @@ fn can_be_confused(referenced: Oid, column: &str) -> bool {
         };
         !table.primary_key().iter().any(is_uuid) && !refers_to(column, &table.name.relation)
     })
+}
+
+/// If `key` is polymorphic, as `owner_id` is, returns the condition that `owner_type`
+/// spells one of the tables `people`. It accepts `AdminUser`, `admin_users` and `Admin::User`,
+/// and Laravel's `App\Models\AdminUser`. Any other namespace may have a model of the same name.
+pub fn type_condition(table: &Table, key: &str, people: &[Oid]) -> Option<String> {
+    let column = quote_ident(&type_column(table, key)?);
+    let values = people
+        .iter()
+        .filter_map(|table| Table::of(*table))
+        .flat_map(|table| table_name::spellings(&table.name.relation))
+        .flat_map(|name| ["", r"app\", r"app\models\"].map(|prefix| format!("{prefix}{name}")))
+        .map(|value| quote_literal(&value))
+        .reduce(|all, one| format!("{all}, {one}"))?;
+    Some(format!(
+        "translate(lower({column}::text), '_:- .', '') IN ({values})"
+    ))
+}
+
+/// Returns the link from the polymorphic `key` to the rows of `parent`, whose condition requires
+/// that the type column names this table. Returns `None` if the key cannot hold its ids.
+pub fn typed_link(key: &Link, parent: &Table) -> Option<Link> {
+    let table = &key.table;
+    let name = &key.column.name;
+    let [referenced] = <[String; 1]>::try_from(parent.primary_key()).ok()?;
+    let id = Id::of(table.column(name)?.base_type)?;
+    let fits = id == Id::Text || Some(id) == Id::of(parent.column(&referenced)?.base_type);
+    if !fits || parent.owner != table.owner {
+        return None;
+    }
+
+    let type_column = TypeColumn::of(table, name)?;
+    let condition = match type_column.content_types {
+        Some(types) => format!("t.{} IN ({})", type_column.name, types.ids_query(parent)),
+        None => type_condition(table, name, &[parent.oid])?,
+    };
+    let mut link = key.clone();
+    link.people.clear();
+    link.is_of_accounts = false;
+    link.entry.holds = Holds::Parent;
+    link.entry.condition = Some(condition);
+    link.parent = Some(Parent {
+        table: parent.oid,
+        own: vec![name.clone()],
+        referenced: vec![referenced],
+    });
+    Some(link)
 }
 
 /// The column that says to which table a polymorphic key refers.

@@ -310,6 +310,7 @@ impl ComparedColumn {
 /// `holds => 'parent'` but has no parent table.
 pub fn require_searchable(link: &Link) {
     let needed = match (link.entry.holds, &link.parent) {
+        (Holds::Parent, None) if link.entry.follows_types => return,
         (Holds::Parent, None) => "a foreign key without a PERIOD, or a parent of declare_parent",
         (Holds::Parent, Some(parent)) if lookup::owner(parent.table) != Some(link.table.owner) => {
             "a foreign key to a table of the same owner"

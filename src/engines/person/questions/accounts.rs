@@ -13,7 +13,7 @@ use crate::engines::person::erasure::job;
 use crate::engines::person::map::case::{ErasureScope, LinkCase};
 use crate::engines::person::map::defaults;
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
-use crate::engines::person::map::link::{Link, Withheld};
+use crate::engines::person::map::link::Link;
 use crate::engines::person::spec::Holds;
 use crate::pg::catalog::constraints::KeyAction;
 use pgrx::pg_sys::Oid;
@@ -30,20 +30,16 @@ pub fn undeclared_keys(
     let holders = keys.id_columns(ColumnRef::new(accounts.oid, "id"));
     let decided = links
         .iter()
-        .filter(|link| link.withheld != Some(Withheld::OtherOwner));
+        .filter(|link| link.case != LinkCase::OtherOwner);
     let mut known: HashSet<_> = decided.map(|link| &link.column).collect();
 
     let mut found = Vec::new();
     for table in tables {
-        let case = match holders.iter().filter(|one| one.table == table.oid).count() {
-            1 => LinkCase::LoneKey,
-            _ => LinkCase::OneOfSeveral,
-        };
         for key in keys.iter().filter(|key| key.child.table == table.oid) {
             if holders.contains(&key.child) && known.insert(&key.child) {
                 let mut link =
                     Link::of_default(table.clone(), &key.child.name, Holds::Person, keys);
-                link.case = case.with_name(&key.child.name, link.action);
+                link.entry.exported = false;
                 found.push(link);
             }
         }

@@ -1,21 +1,23 @@
-//! A *line* of the statement that `doctor()` prints, such as
-//! `('public.letters', 'sender_id', NULL, 'or recipient_id')`, asks whether a table's rows are a
-//! person's. An [`Offer`] is one column that such a line can propose.
+//! A *line* of the statement that `doctor()` prints, such as `('public.items, public.notes',
+//! 'order_id', NULL, 'below orders')`, asks for one decision about the rows of some tables. An
+//! [`Offer`] is one column that a line can propose for its table.
 
+use crate::attachment::secrets::table_looks_secret;
 use crate::attachment::table::Table;
-use crate::engines::person::map::column_names::{is_target, refers_plainly_to};
 use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::link::Link;
-use crate::pg::catalog::columns;
 use pgrx::pg_sys::Oid;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Separates the keys among which the reader must choose, as in `sender_id or recipient_id`.
+pub const ALTERNATIVE: &str = " or ";
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum OfferKind {
-    /// A key to people that is on the map by default, such as `letters.sender_id`.
+    /// A key to people, such as `letters.sender_id`, or a column that looks like one.
     Party,
-    /// A column that the map ignores until it is declared: a `user_id` without a foreign key, or
-    /// with one to `auth.users`. It has no default to fall back on, so it gets its own line.
-    Unmapped,
+    /// A key to `auth.users`, which the answers for its table's other keys do not settle.
+    Account,
     /// A key to a row of this parent table, such as `media.post_id`.
     Child(Oid),
     /// A key from this table that references the row, as `posts.poll_id` does for `polls`.
@@ -25,15 +27,11 @@ pub enum OfferKind {
 /// The order in which a line proposes the columns of its table.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Preference {
-    /// A key that is named after the table of people, such as `user_id`.
-    PlainKey,
-    OtherKey,
-    /// A key to or from another table, which is this many lines away from the person.
+    OwningKey,
+    /// A key to or from another table, which is this many steps away from the person.
     Related(usize),
     /// A key like `updated_by`.
     ActingKey,
-    /// A key like `blocked_id`. The export would tell that person who has blocked them.
-    TargetKey,
 }
 
 pub struct Offer {
@@ -49,24 +47,16 @@ pub struct Offer {
 impl Offer {
     /// Offers a column that contains a person's id or name.
     pub fn of_key(link: &Link, kind: OfferKind, note: &str) -> Offer {
-        let mut people = link.people.iter().filter_map(|people| Table::of(*people));
         let preference = if link.is_acting() {
             Preference::ActingKey
-        } else if people.any(|one| refers_plainly_to(&link.column.name, &one.name.relation)) {
-            Preference::PlainKey
-        } else if is_target(&link.column.name) {
-            Preference::TargetKey
         } else {
-            Preference::OtherKey
+            Preference::OwningKey
         };
-
-        let columns = columns::all(link.table.oid);
-        let position = columns.iter().position(|one| one.name == link.column.name);
         Offer {
             kind,
             table: link.table.clone(),
             column: link.column.clone(),
-            rank: (preference, position.unwrap_or_default()),
+            rank: (preference, 0),
             note: note.to_owned(),
         }
     }
@@ -82,10 +72,162 @@ impl Offer {
     }
 
     /// Returns the table through which the column leads to a person, unless it does so directly.
-    pub fn parent(&self) -> Option<Oid> {
+    fn parent(&self) -> Option<Oid> {
         match self.kind {
-            OfferKind::Party | OfferKind::Unmapped => None,
+            OfferKind::Party | OfferKind::Account => None,
             OfferKind::Child(table) | OfferKind::Referencing(table) => Some(table),
+        }
+    }
+}
+
+/// What the tables of one line have in common.
+#[derive(Clone, PartialEq)]
+enum Topic {
+    Keys {
+        names: BTreeSet<String>,
+        has_choice: bool,
+        note: String,
+    },
+    Below {
+        parents: Box<Topic>,
+        is_optional: bool,
+    },
+    Table(Oid),
+}
+
+/// Each element has the offers for one table, beginning with the proposed one. Parents come first.
+pub struct Line<'a>(Vec<Vec<&'a Offer>>);
+
+impl<'a> Line<'a> {
+    pub fn all(offers: impl Iterator<Item = &'a Offer>) -> Vec<Line<'a>> {
+        let mut by_table = BTreeMap::<_, Vec<&Offer>>::new();
+        for offer in offers {
+            let account_key = (offer.kind == OfferKind::Account).then_some(&offer.column.name);
+            let own = by_table.entry((offer.table.name.to_string(), account_key));
+            let own = own.or_default();
+            // Two tables of people can raise the same question.
+            if own.iter().all(|other| other.column != offer.column) {
+                own.push(offer);
+            }
+        }
+        let mut tables: Vec<_> = by_table.into_values().collect();
+        for offers in &mut tables {
+            offers.sort_by_cached_key(|offer| (offer.rank, offer.column_name()));
+        }
+
+        let mut topics = Vec::<(Oid, Topic)>::new();
+        let mut lines = Vec::<(Topic, Line)>::new();
+        while !tables.is_empty() {
+            let waits = |offers: &Vec<&Offer>| {
+                let mut open = tables.iter();
+                open.any(|other| offers[0].parent() == Some(other[0].table.oid))
+            };
+            // In a cycle, each table waits for its parent.
+            let next = tables.iter().position(|offers| !waits(offers));
+            let offers = tables.remove(next.unwrap_or_default());
+
+            let topic = topic(&offers, &topics);
+            topics.push((offers[0].table.oid, topic.clone()));
+            match lines.iter_mut().find(|(known, _)| *known == topic) {
+                Some((_, line)) => line.0.push(offers),
+                None => lines.push((topic, Line(vec![offers]))),
+            }
+        }
+        lines.into_iter().map(|(_, line)| line).collect()
+    }
+
+    pub fn offers(&self) -> impl Iterator<Item = &'a Offer> {
+        self.0.iter().flatten().copied()
+    }
+
+    pub fn tables(&self) -> Vec<String> {
+        self.0
+            .iter()
+            .map(|one| one[0].table.name.to_string())
+            .collect()
+    }
+
+    /// Returns the column for each table. It lists all keys to people if there are several, because
+    /// the wrong one could tell a user who has blocked her.
+    pub fn columns(&self) -> Vec<String> {
+        let is_party = |offer: &&Offer| offer.kind == OfferKind::Party;
+        let mut parties = Vec::new();
+        for offers in self.0.iter().filter(|offers| is_party(&offers[0])) {
+            parties.extend(offers.iter().copied().filter(is_party));
+        }
+        parties.sort_by_key(|offer| (offer.rank, &offer.column.name));
+        let mut names: Vec<_> = parties.iter().map(|one| one.column.name.as_str()).collect();
+        names.dedup();
+
+        let column = |offers: &Vec<&Offer>| match offers[0].kind {
+            OfferKind::Party => names.join(ALTERNATIVE),
+            _ => offers[0].column_name(),
+        };
+        self.0.iter().map(column).collect()
+    }
+
+    /// Describes the keys, and lists the others that the reader may put in their place.
+    pub fn note(&self) -> String {
+        let first = &self.0[0];
+        let mut notes = vec![first[0].note.clone()];
+        if table_looks_secret(&first[0].table) {
+            notes.push("looks secret".to_owned());
+        }
+        if first[0].kind == OfferKind::Party && parties(first).count() > 1 {
+            notes.push("keep one column".to_owned());
+        }
+
+        for offers in &self.0 {
+            for other in &offers[1..] {
+                let name = other.column_name();
+                match other.kind {
+                    OfferKind::Party if offers[0].kind == OfferKind::Party => (),
+                    _ if self.0.len() == 1 => notes.push(format!("or {name}")),
+                    OfferKind::Party => notes.push(format!("or {name} of {}", other.table.name)),
+                    _ => (),
+                }
+            }
+        }
+        notes.retain(|note| !note.is_empty());
+        notes.join(", ")
+    }
+}
+
+fn parties<'a>(offers: &[&'a Offer]) -> impl Iterator<Item = &'a Offer> {
+    let offers = offers.iter().copied();
+    offers.filter(|offer| offer.parent().is_none())
+}
+
+/// Decides with which tables this one shares its line. `known` has the topics of earlier tables.
+fn topic(offers: &[&Offer], known: &[(Oid, Topic)]) -> Topic {
+    let proposed = offers[0];
+    let table = &proposed.table;
+    match proposed.kind {
+        _ if table_looks_secret(table) => Topic::Table(table.oid),
+        OfferKind::Referencing(_) => Topic::Table(table.oid),
+        OfferKind::Party | OfferKind::Account => {
+            // Tables with `created_by` share a line, whether their second key is `updated_by` or
+            // `deleted_by`. But one with a single key has another line, which proposes that key.
+            let best = parties(offers).filter(|offer| offer.rank == proposed.rank);
+            Topic::Keys {
+                names: best.map(|offer| offer.column.name.clone()).collect(),
+                has_choice: parties(offers).count() > 1,
+                note: proposed.note.clone(),
+            }
+        }
+        OfferKind::Child(parent) => {
+            let above = known.iter().find(|(other, _)| *other == parent);
+            let is_subtype = table.primary_key() == [proposed.column.name.as_str()];
+            let is_optional = proposed.rank.1 > 0;
+            let is_secret = Table::of(parent).is_some_and(|parent| table_looks_secret(&parent));
+            match above.map(|(_, topic)| topic.clone()) {
+                Some(topic) if is_subtype && !is_secret => topic,
+                Some(topic @ Topic::Below { .. }) if !is_optional => topic,
+                above => Topic::Below {
+                    parents: Box::new(above.unwrap_or(Topic::Table(parent))),
+                    is_optional,
+                },
+            }
         }
     }
 }

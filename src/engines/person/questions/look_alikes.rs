@@ -1,20 +1,22 @@
 //! Finds the *look-alikes*: columns that seem to contain a person's id, but have no foreign key and
 //! are not on the personal data map, such as `diaries.user_id`. They export and erase nothing, so
-//! `doctor()` asks about them, and `verify_erasure` searches them.
+//! `doctor()` asks about them, and `verify_erasure` searches them. Also finds the polymorphic keys,
+//! such as `record_id` beside `record_type`, which can reference any table.
 
-use super::unmet_conditions;
-use super::wording::type_condition;
 use crate::attachment::table::Table;
-use crate::engines::person::map::column_names::{has_role_of_person, names_a_doer, refers_to};
+use crate::engines::person::map::column_names::{
+    has_role_of_person, is_named_like_an_id, names_a_doer, referenced_noun, refers_to,
+};
 use crate::engines::person::map::defaults::{self, Declared};
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::link::{Link, type_column};
+use crate::engines::person::map::polymorphic::TypeColumn;
 use crate::engines::person::map::{self, as_modules_owner};
 use crate::engines::person::spec::{Holds, Id};
 use crate::pg::catalog::schema_cache::SchemaCache;
 use crate::pg::catalog::{self, lookup::RelationName};
 use crate::pg::query;
-use crate::text::generic_key::{self, is_type_of};
+use crate::text::generic_key;
 use crate::text::secret::words;
 use crate::text::table_name::spells_table;
 use pgrx::pg_sys::Oid;
@@ -58,7 +60,7 @@ pub(super) fn tables(links: &[Link]) -> Vec<Oid> {
 
 /// Returns the unmapped columns without a foreign key that seem to contain ids of `people`. They
 /// have a suitable type, and are named after the table (`user_id`), like a mapped column, or after
-/// a role (`owner_id`, `created_by`). Or their type column, such as `voter_type`, names the table.
+/// a role (`owner_id`, `created_by`).
 pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
     let is_key = |link: &Link| link.column.name == people.key || link.column.name == "id";
     let mapped = links
@@ -70,18 +72,12 @@ pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
     let mut names: HashSet<_> = mapped.map(|link| link.column.name.clone()).collect();
 
     let tables = tables(links);
-    let columns = query::rows(WITHOUT_KEY, &[tables.clone().into()], |row| {
-        (
-            ColumnRef::new(row.required(1), &row.required::<String>(2)),
-            row.required::<Oid>(3),
-        )
-    });
+    let columns = columns_without_key(&tables);
 
     // Report names such as `owner_id` only if there is one table of people. With several, the name
     // does not show which one it references.
     let has_one_table = defaults::declared().len() == 1;
     let nouns = nouns_for(people, &tables, has_one_table);
-    let typed = keys_whose_type_names(people, &columns, links);
     let fits = |(column, type_oid): &(ColumnRef, Oid), names: &HashSet<String>| {
         let has_type = || {
             Table::of(column.table).is_some_and(|table| type_column(&table, &column.name).is_some())
@@ -93,8 +89,7 @@ pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
         };
         (names.contains(&column.name)
             || has_one_table && has_role()
-            || nouns.iter().any(|noun| refers_to(&column.name, noun))
-            || typed.contains(column))
+            || nouns.iter().any(|noun| refers_to(&column.name, noun)))
             && [people.id, Some(Id::Text)].contains(&id)
             && links.iter().all(|link| link.column != *column)
     };
@@ -105,17 +100,26 @@ pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
     let found: Vec<_> = found.map(|(column, _)| column.name.clone()).collect();
     names.extend(found);
 
-    let link = |(column, _): (ColumnRef, Oid)| {
-        Some(Link::of_default(
-            Table::of(column.table)?,
-            &column.name,
-            Holds::Person,
-            &ForeignKeys::default(),
-        ))
-    };
     let mut alike = columns;
     alike.retain(|column| names.contains(&column.0.name) && fits(column, &names));
-    alike.into_iter().filter_map(link).collect()
+    alike
+        .iter()
+        .filter_map(|(column, _)| unmapped(column))
+        .collect()
+}
+
+fn columns_without_key(tables: &[Oid]) -> Vec<(ColumnRef, Oid)> {
+    query::rows(WITHOUT_KEY, &[tables.to_vec().into()], |row| {
+        let column = ColumnRef::new(row.required(1), &row.required::<String>(2));
+        (column, row.required(3))
+    })
+}
+
+pub(super) fn unmapped(column: &ColumnRef) -> Option<Link> {
+    let table = Table::of(column.table)?;
+    let mut link = Link::of_default(table, &column.name, Holds::Person, &ForeignKeys::default());
+    link.entry.exported = false;
+    Some(link)
 }
 
 /// Returns the words after which a key to `people` may be named: `account_id` and `user_id` for
@@ -132,29 +136,26 @@ fn nouns_for(people: &Declared, tables: &[Oid], is_only_table: bool) -> Vec<Stri
     nouns
 }
 
-/// Returns the unmapped polymorphic keys among `columns`, such as `voter_id`, for which a sample of
-/// the type column has the name of `people`. Reads only the caller's own tables.
-fn keys_whose_type_names(
-    people: &Declared,
-    columns: &[(ColumnRef, Oid)],
-    links: &[Link],
-) -> Vec<ColumnRef> {
+/// Returns the undeclared polymorphic keys of `tables`.
+pub(super) fn polymorphic_keys(tables: &[Oid], links: &[Link]) -> Vec<Link> {
     let mut found = Vec::new();
-    for of_table in columns.chunk_by(|one, other| one.0.table == other.0.table) {
-        for (column, _) in of_table {
-            if generic_key::stem(&column.name).is_some()
-                && (of_table.iter()).any(|(other, _)| is_type_of(&other.name, &column.name))
-                && links.iter().all(|link| link.column != *column)
-                && let Some(table) = Table::of(column.table)
-                && table.is_owned_by_caller()
-                && let Some(condition) = type_condition(&table, &column.name, &[people.table.oid])
-                && unmet_conditions::is_met_in_sample(&table, &condition)
-            {
-                found.push(column.clone());
-            }
+    for (column, type_oid) in columns_without_key(tables) {
+        if generic_key::stem(&column.name).is_some()
+            && Id::of(catalog::base_type(type_oid)).is_some()
+            && links.iter().all(|link| link.column != column)
+            && let Some(table) = Table::of(column.table)
+            && TypeColumn::of(&table, &column.name).is_some()
+        {
+            found.extend(unmapped(&column));
         }
     }
     found
+}
+
+/// Checks whether a polymorphic key is named like a person's id, as `owner_id` and `actor_id` are.
+pub fn is_named_like_a_person(column: &ColumnRef) -> bool {
+    referenced_noun(&column.name).is_some_and(|noun| is_named_like_an_id(&noun))
+        || is_look_alike(column)
 }
 
 /// Checks whether [`look_alikes`] would take the column for a person's id if it were not declared,

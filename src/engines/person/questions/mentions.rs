@@ -41,7 +41,7 @@ pub fn personal_tables(links: &[Link]) -> HashSet<Oid> {
         if link.is_direct() {
             !only_mentions(link)
         } else {
-            link.parent.is_some() && link.case != LinkCase::Child
+            link.parent.is_some() && link.case != LinkCase::Open
         }
     };
 

@@ -2,7 +2,6 @@
 //! key exports and erases nothing.
 
 use super::unmet_conditions::calls;
-use super::wording::type_condition;
 use crate::attachment::content_types::ContentType;
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
@@ -11,7 +10,7 @@ use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::person::map;
 use crate::engines::person::map::link::Link;
-use crate::engines::person::map::polymorphic::{TypeColumn, confusable_tables};
+use crate::engines::person::map::polymorphic::{TypeColumn, confusable_tables, type_condition};
 use crate::engines::person::spec::Entry;
 use crate::pg::catalog::quote_ident;
 use crate::text::table_name::spells_table;

@@ -1,19 +1,19 @@
 //! Arranges the open questions about the personal data map as one statement, with a *line* for each
-//! table, such as `('public.letters', 'sender_id', NULL, 'or recipient_id')`. The user replaces
+//! decision, such as `('public.items', 'order_id', NULL, 'child of orders')`. The user replaces
 //! each NULL with an answer for `declare_rows`. Run unchanged, the statement does nothing.
 
-use super::line::{Offer, OfferKind};
+use super::line::Line;
 use super::open_questions::OpenQuestions;
 use super::wording::Question;
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
 use crate::pg::catalog::quote_literal;
 use crate::pg::query;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 
 const INSTRUCTION: &str = "replace each NULL with 'own' (exported, and erased from the log with the user), \
     with 'shared' (exported, but erased only once the row is deleted, except for its personal columns, as for a post that stays public), \
-    or with 'no' (not exported). Change the column if another one leads to the user, and repeat the line if two do";
+    or with 'no' (not exported). Of several columns, keep the one that leads to the user. Copy a line to give some of its tables another answer";
 
 const MAY_ANSWER: &str =
     "SELECT has_function_privilege(to_regproc('community_core.declare_rows'), 'EXECUTE')";
@@ -21,8 +21,16 @@ const MAY_ANSWER: &str =
 /// Returns the fixes for the hint of `status()`: the statement, and in comments the calls for the
 /// rare questions that it cannot answer.
 pub fn fixes(questions: &[Question]) -> Vec<Fix> {
+    fixes_for(&lines(questions.iter()), questions)
+}
+
+pub(super) fn lines<'a>(questions: impl Iterator<Item = &'a Question>) -> Vec<Line<'a>> {
+    Line::all(questions.flat_map(|question| &question.offers))
+}
+
+pub(super) fn fixes_for(lines: &[Line], questions: &[Question]) -> Vec<Fix> {
     let mut fixes = Vec::new();
-    if let Some(sql) = statement(questions.iter()) {
+    if let Some(sql) = statement(lines) {
         // A hint must run unchanged, but the function is missing before ALTER EXTENSION UPDATE.
         if query::is_true(MAY_ANSWER, &[]) {
             fixes.push(Fix::repair(INSTRUCTION, sql));
@@ -46,9 +54,9 @@ pub fn sections(all: &[OpenQuestions]) -> Vec<Finding> {
     let questions = || all.iter().flat_map(|open| &open.questions);
     let mut sections = Vec::new();
 
-    if let Some(sql) = statement(questions()) {
+    if let Some(sql) = statement(&lines(questions())) {
         let exported = list(all.iter().flat_map(|open| &open.exported))
-            .map(|names| format!("Exported without a question: {names}."));
+            .map(|names| format!("Answered by declare_people: {names}."));
         let unlinked = list(all.iter().flat_map(|open| &open.unlinked)).map(|names| {
             format!(
                 "No key leads to a user from {names}. \
@@ -58,7 +66,7 @@ pub fn sections(all: &[OpenQuestions]) -> Vec<Finding> {
         sections.push(
             Finding::warning("", "")
                 .with_heading("Are these rows a user's data?")
-                .with_explanation("Until you answer, export_person_of fails, and erasures skip the live rows of these tables.")
+                .with_explanation("Until you answer, export_person_of fails for a user with such rows, and erasures skip the live rows of these tables.")
                 .with_fix(Fix::repair(INSTRUCTION, sql))
                 .with_fixes(exported.into_iter().chain(unlinked).map(Fix::advice)),
         );
@@ -98,65 +106,46 @@ fn list<'a>(names: impl Iterator<Item = &'a String>) -> Option<String> {
         .reduce(|all, one| format!("{all}, {one}"))
 }
 
-fn statement<'a>(questions: impl Iterator<Item = &'a Question>) -> Option<String> {
-    let mut lines = group_into_lines(questions.flat_map(|question| &question.offers));
+fn statement(lines: &[Line]) -> Option<String> {
     if lines.is_empty() {
         return None;
     }
 
-    let parents: HashMap<_, _> = lines
+    // A quoted name can contain a comma.
+    let names: Vec<_> = lines
         .iter()
-        .filter_map(|line| Some((line[0].table.oid, line[0].parent()?)))
+        .flat_map(|line| [line.tables(), line.columns()].concat())
         .collect();
-    // Count the ancestors of each line, so that parents come first. `take` ends a cycle.
-    let depth = |offer: &Offer| {
-        let ancestors = std::iter::successors(offer.parent(), |one| parents.get(one).copied());
-        ancestors.take(parents.len()).count()
-    };
-    lines.sort_by_cached_key(|line| {
-        let table = line[0].table.name.to_string();
-        (depth(line[0]), line[0].column.name.clone(), table)
-    });
+    let mut separator = ", ".to_owned();
+    while names.iter().any(|name| name.contains(&separator)) {
+        separator.insert(0, ',');
+    }
 
-    let rows: Vec<_> = lines.iter().map(|line| row(line)).collect();
-    Some(format!(
-        "SELECT community_core.declare_rows(t, c, answer) FROM (VALUES\n{}\n\
-         ) AS answers (t, c, answer, note) WHERE answer IS NOT NULL",
-        rows.join(",\n")
-    ))
-}
-
-/// Returns the offers of each line, beginning with the one that it proposes.
-fn group_into_lines<'a>(offers: impl Iterator<Item = &'a Offer>) -> Vec<Vec<&'a Offer>> {
-    let mut lines = HashMap::<_, Vec<&Offer>>::new();
-    for offer in offers {
-        let own_line = (offer.kind == OfferKind::Unmapped).then_some(&offer.column);
-        let line = lines.entry((offer.table.oid, own_line)).or_default();
-        // Two tables of people can raise the same question.
-        if line.iter().all(|other| other.column != offer.column) {
-            line.push(offer);
+    let mut rows = Vec::new();
+    for line in lines {
+        let mut columns = line.columns();
+        if columns.iter().all(|column| *column == columns[0]) {
+            columns.truncate(1);
         }
+        rows.push(format!(
+            "    ({}, {}, NULL, {})",
+            quote_literal(&line.tables().join(&separator)),
+            quote_literal(&columns.join(&separator)),
+            quote_literal(&line.note())
+        ));
     }
 
-    let mut lines: Vec<_> = lines.into_values().collect();
-    for line in &mut lines {
-        line.sort_by_cached_key(|offer| (offer.rank, offer.column_name()));
+    let rows = rows.join(",\n");
+    if lines.iter().all(|line| line.tables().len() == 1) {
+        return Some(format!(
+            "SELECT community_core.declare_rows(t, c, answer) FROM (VALUES\n{rows}\n\
+             ) AS answers (t, c, answer, note) WHERE answer IS NOT NULL"
+        ));
     }
-    lines
-}
-
-fn row(line: &[&Offer]) -> String {
-    let proposed = line[0];
-    let mut notes = vec![proposed.note.clone()];
-    for other in &line[1..] {
-        notes.push(format!("or {}", other.column_name()));
-    }
-    notes.retain(|note| !note.is_empty());
-
-    format!(
-        "    ({}, {}, NULL, {})",
-        proposed.table.literal(),
-        quote_literal(&proposed.column_name()),
-        quote_literal(&notes.join(", "))
-    )
+    Some(format!(
+        "SELECT community_core.declare_rows(t, coalesce(c, cs), answer) FROM (VALUES\n{rows}\n\
+         ) AS answers (ts, cs, answer, note),\n\
+         unnest(string_to_array(ts, '{separator}'), string_to_array(cs, '{separator}')) AS keys (t, c)\n\
+         WHERE answer IS NOT NULL"
+    ))
 }

@@ -6,7 +6,6 @@
 use crate::attachment::feature::Engine;
 use crate::attachment::table::Table;
 use crate::engines::person::map::case::{ErasureScope, LinkCase};
-use crate::engines::person::map::column_names::only_acts;
 use crate::engines::person::map::foreign_keys::ForeignKeys;
 use crate::engines::person::map::link::Link;
 use pgrx::pg_sys::Oid;
@@ -15,8 +14,6 @@ use std::collections::HashSet;
 /// What is known about the whole database, for all tables of people.
 pub struct SurveyedSchema<'a> {
     pub engines: &'a [&'static Engine],
-    /// Includes the questions that only the entries of an audit log raise.
-    pub reads_logs: bool,
     pub links: Vec<Link>,
     pub keys: ForeignKeys,
     /// The application's tables, of any owner, ordered by name.
@@ -33,15 +30,15 @@ impl SurveyedSchema<'_> {
     /// Checks whether a table has a key to people, other than one like `updated_by`. Its rows then
     /// do not belong to their parent's owner, as a comment does not belong to the post's author.
     pub fn has_party(&self, table: Oid) -> bool {
-        let is_party = |link: &Link| {
-            let acts_without_key = link.case == LinkCase::Unmapped && only_acts(&link.column.name);
-            (link.is_direct() || link.case == LinkCase::OneOfSeveral)
-                && !link.is_acting()
-                && !acts_without_key
-        };
         let mut links = self.links.iter().chain(&self.unmapped);
-        links.any(|link| link.table.oid == table && is_party(link))
+        links.any(|link| link.table.oid == table && is_party(link) && !link.is_acting())
     }
+}
+
+/// Checks whether the link identifies a person: directly, or as a key such as `posts.login_id` to a
+/// table with one row per person.
+pub fn is_party(link: &Link) -> bool {
+    link.is_direct() && !link.is_typed() || link.case == LinkCase::Open && link.is_one_of_several
 }
 
 pub struct Survey<'a> {
@@ -65,12 +62,14 @@ impl<'a> Survey<'a> {
         links.filter(move |link| link.table.oid == table)
     }
 
-    /// Returns the links of `table` that identify its rows' owner and erase log entries, such as
+    /// Returns the links of `table` that identify its rows' owner and may erase log entries, such as
     /// `user_id`, but not `updated_by`.
     pub fn owning(&self, table: Oid) -> impl Iterator<Item = &'a Link> {
         let is_personal = self.schema.personal.contains(&table);
         self.links_of(table).filter(move |link| {
-            is_personal && !link.is_acting() && link.erasure_scope() != ErasureScope::Nothing
+            let may_erase =
+                link.case == LinkCase::Open || link.erasure_scope() != ErasureScope::Nothing;
+            is_personal && !link.is_acting() && may_erase
         })
     }
 

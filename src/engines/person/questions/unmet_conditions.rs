@@ -65,13 +65,9 @@ fn has_row(table: &Table, source: &str, condition: &str) -> bool {
     as_owner(table.owner, || query::is_true(&sql, &[]))
 }
 
-pub(super) fn is_met_in_sample(table: &Table, condition: &str) -> bool {
-    has_row(table, &sample(table), condition)
-}
-
 /// Checks whether the table has rows, and none of them meets the condition.
 fn is_unmet(table: &Table, condition: &String) -> bool {
-    if is_met_in_sample(table, condition) {
+    if has_row(table, &sample(table), condition) {
         return false;
     }
     let count = format!("SELECT count(*) FROM {} t", sample(table));

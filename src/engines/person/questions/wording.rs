@@ -6,26 +6,23 @@
 
 use super::line::{Offer, OfferKind};
 use super::mentions::CopiedColumns;
+use super::survey::is_party;
 use super::unmet_conditions;
 use crate::attachment::feature::Engine;
 use crate::attachment::fix::{FixStatement, select};
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
-use crate::engines::person::map::column_names::{models_of, only_acts};
+use crate::engines::person::map::case::LinkCase;
 use crate::engines::person::map::defaults::{self, Declared};
 use crate::engines::person::map::foreign_keys::ForeignKeys;
-use crate::engines::person::map::former;
-use crate::engines::person::map::link::{Link, Withheld, type_column};
+use crate::engines::person::map::link::Link;
+use crate::engines::person::map::polymorphic::type_condition;
 use crate::engines::person::spec::{Entry, Holds};
-use crate::pg::catalog::{quote_ident, quote_literal};
-use crate::text::table_name;
-use pgrx::pg_sys::Oid;
+use crate::pg::catalog::quote_literal;
 
 const IS_OWN: &str = "if the rows are the person's";
 const STAYS_SECRET: &str = "to keep each choice secret";
 pub(super) const OTHERWISE: &str = "otherwise";
-const INSTEAD_OF_NO: &str = "so instead of no, call declare_personal_data with exported => false if it has the ids of these people, or else with holds => 'nobody'";
-const ONLY_ACTED: &str = "names a person who may only have acted on the row";
 
 #[derive(Default)]
 pub struct Question {
@@ -34,8 +31,9 @@ pub struct Question {
     /// Alternative calls, each preceded by its condition, such as "if the rows are the person's".
     pub(super) choices: Vec<(&'static str, String)>,
     copies: Option<CopiedColumns>,
-    /// No answer changes the export, so the question does not block it.
-    pub(super) concerns_only_erasure: bool,
+    /// The links that an answer could add to the export. The question blocks the export of a person
+    /// if one of them finds a row of theirs.
+    pub(super) candidates: Vec<Link>,
 }
 
 impl Question {
@@ -60,9 +58,9 @@ impl Question {
         Question::choice(text, Vec::new())
     }
 
-    pub(super) fn only_about_erasure(self) -> Question {
+    pub(super) fn blocking(self, candidates: impl IntoIterator<Item = Link>) -> Question {
         Question {
-            concerns_only_erasure: true,
+            candidates: candidates.into_iter().collect(),
             ..self
         }
     }
@@ -82,41 +80,37 @@ impl Question {
         self.copies.as_ref().map(CopiedColumns::exclusion)
     }
 
-    fn of_key(link: &Link, doubt: &str, kind: OfferKind, note: &str) -> Question {
+    pub(super) fn of_key(link: &Link, doubt: &str, kind: OfferKind, note: &str) -> Question {
         Question {
             copies: CopiedColumns::beside(link),
+            candidates: vec![link.clone()],
             ..Question::offering(about(link, doubt), vec![Offer::of_key(link, kind, note)])
         }
     }
 
-    /// Asks about a key like `updated_by` only if the row cannot exist without it, as a review
-    /// cannot without `reviewer_id`, or if the row has a copy of that person's name.
-    fn of_actor(link: &Link, doubt: &str, kind: OfferKind) -> Question {
-        let question = Question::of_key(link, doubt, kind, "");
-        if link.is_nullable && question.copies.is_none() {
-            return Question::remark(question.text);
-        }
-        Question {
-            concerns_only_erasure: link.is_nullable,
-            ..question
-        }
-    }
-
     /// Returns the question about an undeclared foreign key to `auth.users`, which the map ignores.
+    /// A key like `updated_by` has one only if it is NOT NULL, or the row copies the person's name.
     pub(super) fn of_account_key(link: &Link, engines: &[&'static Engine]) -> Question {
         let doubt = "refers to an account, but is not declared";
         if is_hidden_from_person(link, engines) {
             Question::choice(about(link, doubt), vec![(STAYS_SECRET, link.call(false))])
-        } else if link.case.is_actor() {
-            Question::of_actor(link, ONLY_ACTED, OfferKind::Unmapped)
+        } else if link.is_acting() && link.is_nullable && CopiedColumns::beside(link).is_none() {
+            Question::remark(about(
+                link,
+                "names a person who may only have acted on the row",
+            ))
         } else {
-            Question::of_key(link, doubt, OfferKind::Unmapped, "")
+            Question::of_key(link, doubt, OfferKind::Account, "")
         }
     }
 
-    /// Returns a question if it is doubtful that a link's rows belong to its person, or may be
-    /// exported. Returns `None` for a clear case, such as a lone `orders.user_id` that cascades.
-    pub(super) fn of_link(link: &Link, engines: &[&'static Engine]) -> Option<Question> {
+    /// Returns the question about a key to people that has no answer, or whose declaration seems to
+    /// be a mistake or incomplete. `note` is for its line.
+    pub(super) fn of_link(
+        link: &Link,
+        note: &str,
+        engines: &[&'static Engine],
+    ) -> Option<Question> {
         if link.may_hold_values() && !link.entry.confirmed {
             let doubt = "is declared as a person's id, but does not look like one";
             let repetition = link.call(link.entry.exported);
@@ -124,8 +118,7 @@ impl Question {
                 ("if it holds ids, repeat your call", repetition),
                 (OTHERWISE, undeclare_call(link)),
             ];
-            // The owner has declared the column, so this only asks for a confirmation.
-            return Some(Question::choice(about(link, doubt), calls).only_about_erasure());
+            return Some(Question::choice(about(link, doubt), calls));
         }
 
         if let Some(copies) = CopiedColumns::never_erased(link) {
@@ -136,32 +129,22 @@ impl Question {
             let calls = vec![("to retain the copies in the log", copies.call("no"))];
             return Some(Question {
                 copies: Some(copies),
-                ..Question::choice(about(link, &doubt), calls).only_about_erasure()
+                ..Question::choice(about(link, &doubt), calls)
             });
         }
 
-        let (doubt, note) = match link.withheld {
-            Some(Withheld::Acting) => (ONLY_ACTED, ""),
-            Some(Withheld::Several) => ("names one of several parties", ""),
-            Some(Withheld::Secret) => (
-                "is left out of the export, because the table seems to hold secrets",
-                "looks secret",
-            ),
-            Some(Withheld::Creator) => ("may name a person who only entered the row", ""),
-            Some(Withheld::Outliving) => ("has rows that can outlive the person", ""),
-            Some(Withheld::OtherRole) => ("may name somebody whom the rows do not describe", ""),
+        let doubt = match link.case {
+            LinkCase::Open if is_party(link) => "references a person, and has no answer",
+            LinkCase::WithinPeople => "references another person, and is not followed",
             _ => return None,
         };
-
-        let is_hidden = is_hidden_from_person(link, engines);
-        Some(if is_hidden || link.people.contains(&link.table.oid) {
-            // A user's row is never somebody else's, whatever `users.inviter_id` says.
-            Question::remark(about(link, doubt))
-        } else if link.withheld == Some(Withheld::Acting) {
-            Question::of_actor(link, doubt, OfferKind::Party)
-        } else {
-            Question::of_key(link, doubt, OfferKind::Party, note)
-        })
+        Some(
+            if link.case == LinkCase::WithinPeople || is_hidden_from_person(link, engines) {
+                Question::remark(about(link, doubt))
+            } else {
+                Question::of_key(link, doubt, OfferKind::Party, note)
+            },
+        )
     }
 
     /// Returns the question whether a column such as `author_name` has the name of a `shared` row's
@@ -179,7 +162,7 @@ impl Question {
             ),
             (OTHERWISE, copies.call("no")),
         ];
-        Some(Question::choice(about(link, &doubt), calls).only_about_erasure())
+        Some(Question::choice(about(link, &doubt), calls))
     }
 
     /// Returns the question whether a column without a foreign key, but with a name like `user_id`,
@@ -194,14 +177,6 @@ impl Question {
         if link.table.oid == people.table.oid {
             return Question::remark(about(&link, doubt));
         }
-        // If `approved_by` has lost its foreign key, erasures may still follow it in older log
-        // entries. The owner must then decide about the new ones.
-        if only_acts(&link.column.name) && !former::still_erases(&link) {
-            let question = Question::of_actor(&link, doubt, OfferKind::Unmapped);
-            if question.is_remark() {
-                return question;
-            }
-        }
 
         let declared = defaults::declared();
         let leads_to_people = |link: &mut Link| {
@@ -210,16 +185,7 @@ impl Question {
         };
         let is_hidden = is_hidden_from_person(&link, engines);
         if !is_hidden && leads_to_people(&mut link) {
-            let note = match describe_type_condition(&link) {
-                Some(condition) => format!(
-                    "where {condition}, in any spelling, but no foreign key, {INSTEAD_OF_NO}"
-                ),
-                None => format!("no foreign key, {INSTEAD_OF_NO}"),
-            };
-            return Question {
-                concerns_only_erasure: link.is_nullable && only_acts(&link.column.name),
-                ..Question::of_key(&link, doubt, OfferKind::Unmapped, &note)
-            };
+            return Question::of_key(&link, doubt, OfferKind::Party, "no foreign key");
         }
 
         // `declare_rows` could not tell which of several tables of people the column references.
@@ -232,10 +198,7 @@ impl Question {
             calls_for_each_table(&link, &declared)
         };
         calls.push((OTHERWISE, dismissal(&link.table, &link.column.name)));
-        Question {
-            concerns_only_erasure: is_hidden,
-            ..Question::choice(about(&link, doubt), calls)
-        }
+        Question::choice(about(&link, doubt), calls).blocking((!is_hidden).then_some(link))
     }
 
     /// Returns the question which table of people a declared column references, if it has no
@@ -244,10 +207,8 @@ impl Question {
         let doubt = "has no foreign key, and fits several tables of people";
         let mut calls = calls_for_each_table(link, declared);
         calls.push((OTHERWISE, dismissal(&link.table, &link.column.name)));
-        Question {
-            concerns_only_erasure: !link.entry.exported,
-            ..Question::choice(about(link, doubt), calls)
-        }
+        Question::choice(about(link, doubt), calls)
+            .blocking(link.entry.exported.then(|| link.clone()))
     }
 }
 
@@ -319,34 +280,6 @@ pub fn holds_of_dismissal(table: &Table, column: &str) -> Holds {
         Some(first) if first == column => Holds::Copy,
         _ => Holds::Nobody,
     }
-}
-
-/// If `key` is polymorphic, as `owner_id` is, returns the condition that `owner_type`
-/// spells one of the tables `people`. It accepts `AdminUser`, `admin_users` and `Admin::User`,
-/// and Laravel's `App\Models\AdminUser`. Any other namespace may have a model of the same name.
-pub fn type_condition(table: &Table, key: &str, people: &[Oid]) -> Option<String> {
-    let column = quote_ident(&type_column(table, key)?);
-    let values = people
-        .iter()
-        .filter_map(|table| Table::of(*table))
-        .flat_map(|table| table_name::spellings(&table.name.relation))
-        .flat_map(|name| ["", r"app\", r"app\models\"].map(|prefix| format!("{prefix}{name}")))
-        .map(|value| quote_literal(&value))
-        .reduce(|all, one| format!("{all}, {one}"))?;
-    Some(format!(
-        "translate(lower({column}::text), '_:- .', '') IN ({values})"
-    ))
-}
-
-/// Describes the [`type_condition`] by its usual value, as in `owner_type = 'User'`.
-pub fn describe_type_condition(link: &Link) -> Option<String> {
-    let column = quote_ident(&type_column(&link.table, &link.column.name)?);
-    link.people
-        .iter()
-        .filter_map(|table| Table::of(*table))
-        .flat_map(|table| models_of(&table.name.relation))
-        .map(|model| format!("{column} = {}", quote_literal(&model)))
-        .reduce(|all, one| format!("{all} OR {one}"))
 }
 
 /// Checks whether the person in the link's column must not learn of the row. For example, Bob's

@@ -224,10 +224,21 @@ pub fn delaying_option(people: Oid, ids: Option<Vec<String>>) -> &'static str {
     }
 }
 
+/// Returns the name of a log whose legal hold defers the erasures of `people`.
+pub fn held_log(people: Oid) -> Option<String> {
+    let links = job::links(Some(people));
+    Job::new(&links, defaults::key_of(people)?, Reason::Deletion).find_log(LoggedTable::is_on_hold)
+}
+
 /// Tells the caller of `verify_erasure` why the person's entries still have their values.
 pub fn warn_if_waiting(people: Oid, id: &str) {
     let mut all = waiting::all().into_iter();
     if let Some(one) = all.find(|one| one.people == people && one.id == id) {
+        if one.is_due
+            && let Some(log) = held_log(people)
+        {
+            return errors::erasure_is_held(&log, id).report(PgLogLevel::WARNING);
+        }
         let option = delaying_option(people, Some(vec![id.to_owned()]));
         errors::erasure_is_delayed(option, id, &one.due_at.to_iso_string())
             .report(PgLogLevel::WARNING);

@@ -183,7 +183,9 @@ impl WatchedTable {
     pub fn of(trigger: &PgTrigger) -> Rc<Cached<WatchedTable>> {
         let identity = catalog::trigger_identity(trigger);
         let read = || {
-            let People { key, deleted_if } = argument::of(trigger);
+            let People {
+                key, deleted_if, ..
+            } = argument::of(trigger);
             let relation = identity.relation.oid();
             let people = lookup::ancestors(relation).pop().unwrap_or(relation);
             WatchedTable {

@@ -37,7 +37,7 @@ pub fn with_search_settings<T>(work: impl FnOnce() -> T) -> T {
 /// Erases the log entries of one person's rows, and returns each table's name with the numbers of
 /// erased and retained entries. Raises an error if one of the logs is under a legal hold.
 pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
-    let person = export::person_of(people, id);
+    let person = export::person_of(people, Some(id));
     let key = defaults::key_of(people).unwrap_or_default();
     let links = map::select_links(people, job::links);
     let mut job = Job::new(&links, key.clone(), Reason::Request);

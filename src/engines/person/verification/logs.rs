@@ -5,6 +5,8 @@
 //! A *link* is a column of the personal data map that references a person, directly
 //! (`orders.user_id`) or through parent rows (`items.order_id`).
 
+use super::deleted_together;
+use crate::attachment::literal::nullable;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::queue::state::ErasureState;
@@ -18,7 +20,6 @@ use crate::engines::person::map::column_names::refers_to;
 use crate::engines::person::map::defaults;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, ValuesByLink};
-use crate::engines::person::questions::deleted_together;
 use crate::engines::person::spec::{Holds, Id};
 use crate::error::person as errors;
 use crate::pg::catalog::lookup::RelationName;
@@ -64,7 +65,7 @@ impl SearchedLog {
 
 pub struct LogSearch<'a> {
     pub people: Table,
-    pub id: String,
+    pub id: Option<String>,
     pub links: &'a [Link],
     pub stored: FoundKeys,
     pub erasure: Option<QueuedErasure>,
@@ -139,8 +140,10 @@ impl LogSearch<'_> {
         let mut of_others = vec![BTreeSet::new(); values.len()];
         discovery.descend(values, &mut of_others);
         search::merge(values, &of_others);
-        warn_of_unknown_owners(&discovery);
-        self.warn_of_deleted_together(&audited);
+        if let Some(id) = &self.id {
+            warn_of_unknown_owners(&discovery);
+            self.warn_of_deleted_together(id, &audited);
+        }
 
         let mut tally = EntryCounts::default();
         self.count_rows(&discovery, values, &mut tally);
@@ -159,7 +162,7 @@ impl LogSearch<'_> {
             .collect()
     }
 
-    fn warn_of_deleted_together(&self, audited: &[(RelationName, LoggedTable)]) {
+    fn warn_of_deleted_together(&self, id: &str, audited: &[(RelationName, LoggedTable)]) {
         // While a legal hold or `erase_after` defers the erasure, all values are retained on
         // purpose, so do not warn about them.
         if let Some(erasure) = &self.erasure
@@ -182,9 +185,7 @@ impl LogSearch<'_> {
         for log in self.logs {
             for (name, logged) in log.own(audited) {
                 if *name == self.people.name {
-                    starts.extend(
-                        log.as_reader(|| deleted_together::time_of_deletion(logged, &self.id)),
-                    );
+                    starts.extend(log.as_reader(|| deleted_together::time_of_deletion(logged, id)));
                 }
             }
         }
@@ -194,7 +195,7 @@ impl LogSearch<'_> {
             tables.extend(log.as_reader(|| deleted_together::tables(&log.own(audited), &starts)));
         }
         if !tables.is_empty() {
-            errors::deleted_together(&self.id, &Vec::from_iter(tables).join(", "))
+            errors::deleted_together(id, &Vec::from_iter(tables).join(", "))
                 .report(pgrx::PgLogLevel::WARNING);
         }
     }
@@ -260,7 +261,7 @@ impl LogSearch<'_> {
                 quote_literal(&format!("{kind} {column}"))
             )
         };
-        let id = quote_literal(&self.id);
+        let id = nullable(self.id.as_ref());
         let mut hits: Vec<_> = log
             .text_tests
             .iter()
@@ -356,7 +357,8 @@ impl LogSearch<'_> {
         tally: &mut EntryCounts,
     ) {
         let any = audited.first().map(|(_, logged)| logged.clone());
-        let Some(any) = any.or_else(|| LoggedTable::of_unknown_table(log.table.oid)) else {
+        let any = any.or_else(|| LoggedTable::of_unknown_table(log.table.oid));
+        let (Some(any), Some(id)) = (any, &self.id) else {
             return;
         };
 
@@ -366,8 +368,7 @@ impl LogSearch<'_> {
             .map(|(index, (_, logged))| format!("WHEN {} THEN {index} ", logged.is_own));
         let [schema, table] =
             ["<schema>", "<table>"].map(|placeholder| any.layout.sql(placeholder));
-        let number = self
-            .id
+        let number = id
             .parse::<i64>()
             .map_or("$id".to_owned(), |number| number.to_string());
         let sql = format!(
@@ -390,7 +391,7 @@ impl LogSearch<'_> {
             .filter(|link| link.entry.holds == Holds::Person && link.column.name != "id");
         let mapped = HashSet::<&String>::from_iter(mapped.map(|link| &link.column.name));
 
-        query::rows(&sql, &[self.id.as_str().into()], |row| {
+        query::rows(&sql, &[id.as_str().into()], |row| {
             let column = row.required::<String>(2);
             if !mapped.contains(&column) && !refers_to(&column, &self.people.name.relation) {
                 return;

@@ -104,10 +104,6 @@ WITH ended AS (DELETE FROM community_state.erasure
                  AND keys -> 0 -> 'unfinished' IS NULL RETURNING id)
 UPDATE community_state.erasure SET searched_at = now() WHERE people::oid = $1 AND id = ANY ($2) AND id NOT IN (TABLE ended)";
 
-const STAMPED_STARTS: &str = "
-SELECT DISTINCT start::bigint FROM community_state.erasure, jsonb_path_query(keys, '$[*].stamp.transaction.start ? (@ != null)') AS start
-WHERE people::oid = $1 AND row_stays";
-
 const MOVE: &str = "
 UPDATE community_state.erasure SET people = $3::regclass WHERE (people, id) = ($1::regclass, $2)
 AND NOT EXISTS (SELECT FROM community_state.erasure WHERE (people, id) = ($3::regclass, $2))";
@@ -293,19 +289,6 @@ fn select_ids(people: Oid, among: Option<Vec<String>>, clauses: &str) -> Vec<Str
     };
     let sql = format!("SELECT id FROM community_state.erasure WHERE {condition} {clauses}");
     rows(&sql, &[people.into(), among.into()], |row| row.required(1))
-}
-
-/// Returns the start times of the transactions that have queued an erasure for the table `people`.
-pub fn transaction_starts(people: Oid) -> Vec<TimestampWithTimeZone> {
-    let sql = "SELECT DISTINCT erased_at FROM community_state.erasure WHERE people::oid = $1 AND searched_at IS DISTINCT FROM <done>";
-    let mut starts = rows(sql, &[people.into()], |row| row.required(1));
-
-    // The deadline of a marked person overwrites `erased_at`, so only a stamp has the mark's time.
-    let marks = rows(STAMPED_STARTS, &[people.into()], |row| {
-        row.required::<i64>(1)
-    });
-    starts.extend(marks.into_iter().flat_map(TimestampWithTimeZone::try_from));
-    starts
 }
 
 /// Sets `searched_at` after a search for these people. Those whose erasure is more than 30 days old

@@ -1,0 +1,79 @@
+//! Stores and removes the *plain answers*, which spare the owner the questions about keys such as
+//! `orders.user_id`. The first `declare_people` stores them, so a table of a later migration gets
+//! none, and is not exported until it has its own answer.
+
+use super::exclusions;
+use crate::attachment::feature::Engine;
+use crate::attachment::secrets::table_looks_secret;
+use crate::attachment::store;
+use crate::attachment::table::Table;
+use crate::engines::person::map;
+use crate::engines::person::map::case::{ErasureScope, LinkCase};
+use crate::engines::person::map::column_names::is_exact_name;
+use crate::engines::person::map::foreign_keys::ForeignKeys;
+use crate::engines::person::map::link::Link;
+use crate::engines::person::questions::wording::is_hidden_from_person;
+use crate::engines::person::spec::{Answer, Entry, Role};
+use pgrx::pg_sys::Oid;
+
+/// Returns the open keys whose rows plainly belong to the people of `people`.
+pub fn keys(people: &Table, engines: &[&'static Engine]) -> Vec<Link> {
+    let keys = ForeignKeys::read();
+    let has_exact_name = |link: &Link| {
+        let name = &link.column.name;
+        keys.parent(&link.column).is_some_and(|parent| {
+            let referenced = &parent.referenced[0];
+            // `profiles.id` references `users.id` under the same name.
+            is_exact_name(name, &people.name.relation, referenced)
+                || parent.table == people.oid && name == referenced
+        })
+    };
+    let is_plain = |link: &Link| {
+        link.is_direct()
+            && !link.is_one_of_several
+            && link.erasure_scope() == ErasureScope::Deleted
+            && has_exact_name(link)
+            && !table_looks_secret(&link.table)
+            && !is_hidden_from_person(link, engines)
+    };
+
+    let mut links = map::links();
+    links.retain(|link| {
+        link.case == LinkCase::Open
+            && link.leads_to(Some(people.oid))
+            && (link.table.oid == people.oid || is_plain(link))
+    });
+    links
+}
+
+/// Stores the plain answer for the column `key`, with the secrets that its table has now.
+pub fn store(table: &Table, key: &str) {
+    let mut entry = Entry {
+        trigger: map::free_name(table.oid, key),
+        columns: [(key.to_owned(), vec![Role::Key])].into(),
+        exported: true,
+        answer: Some(Answer::Own),
+        is_plain: true,
+        ..Entry::default()
+    };
+    exclusions::inherit(table, &mut entry);
+    exclusions::add_secrets(table, &mut entry);
+    store::write(table.oid, &entry);
+}
+
+pub fn remove_from_table(table: Oid) {
+    for entry in map::declarations(table).iter().filter(|one| one.is_plain) {
+        map::lock_for_removal(table, &entry.key());
+        store::remove(table, entry);
+    }
+}
+
+/// Removes the plain answers of the keys that lead to no other table of people.
+pub fn remove_for_people(people: Oid) {
+    for link in map::links() {
+        if link.case == LinkCase::Plain && link.people == [people] {
+            map::lock_for_removal(link.table.oid, &link.column.name);
+            map::remove(link.table.oid, &link.column.name);
+        }
+    }
+}
