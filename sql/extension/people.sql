@@ -3,9 +3,10 @@
 COMMENT ON FUNCTION declare_people(regclass) IS
 $$Declares the table that contains your users, so that their data can be exported and erased.
 
-Each column that references the table is added to the personal data map, including those of later migrations. A key whose
-rows may be somebody else's is an open question, which blocks the export until `declare_rows` answers it. One notice gives
-their number, and `doctor()` prints one statement with the tables that need your decision.
+Only a stored answer exports rows. The first call stores the plain answers: for the people's own row, and for a table's
+only key to people if it cascades or is NOT NULL, and has an exact name such as `user_id` or `author_id`. A repeated call
+stores nothing. Every other key, and each key of a later migration, is an open question until `declare_rows` answers it.
+One notice gives their number, and `doctor()` prints one statement with the tables that need your decision.
 
 Seven days after the deletion of a person, `maintain()` erases the values of their rows from the audit logs. This applies
 to tables that are audited as erasable, and to those that were until you skipped or stopped them. The log option
@@ -15,7 +16,7 @@ erased as the actor too.
 Arguments:
 - table: A table of the caller, with a primary key of one column of type uuid, integer or text.
 
-Returns: The mapped columns that lead to these people.
+Returns: The columns through which these people's rows are exported. At first, these are the plain answers.
 
 Errors:
 - 22004: `table` is NULL.
@@ -32,7 +33,7 @@ $$;
 COMMENT ON FUNCTION undeclare_people(regclass) IS
 $$Undoes `declare_people`, and changes no row.
 
-Declarations made with `declare_rows` or `declare_personal_data` are retained.
+The plain answers of `declare_people` are removed. Declarations made with `declare_rows` or `declare_personal_data` are retained.
 
 Arguments:
 - table: A table of the caller.
@@ -63,7 +64,7 @@ Errors:
 - 22023: The table is not declared, or a declared column cannot be followed to the person.
 - 22P02: `id` is not a value of the key's type.
 - 42501: The caller lacks EXECUTE.
-- 55000: A question about these people's rows is open. The hint has the questions.
+- 55000: The export would lack rows of this person, because a question is open. The hint has that question.
 
 Example:
 SELECT * FROM community_core.export_person_of('members', '42');

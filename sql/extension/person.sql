@@ -133,7 +133,7 @@ Arguments:
   primary key it applies to the whole table, until the table gets a new key to people. Index `lower(column)` for an address.
   The default is `person`, unless the column has no foreign key, is no uuid and is not named like an id.
 - exported: Includes the rows in the export.
-- exclude: Columns to exclude from the export.
+- exclude: Columns to exclude from the export. Only `covers` or `undeclare_personal_data` ends an exclusion.
 - condition: An SQL condition that exported rows must meet.
 - covers: Further columns that `erasure` describes. They are exported even if they look like secrets.
 - stays: Marks columns that can still identify the person after the erasure. `erasure` then gives the reason.

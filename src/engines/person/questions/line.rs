@@ -1,9 +1,10 @@
 //! A *line* of the statement that `doctor()` prints, such as `('public.items, public.notes',
-//! 'order_id', NULL, 'below orders')`, asks for one decision about the rows of some tables. An
+//! 'order_id', NULL, 'child of orders')`, asks for one decision about the rows of some tables. An
 //! [`Offer`] is one column that a line can propose for its table.
 
 use crate::attachment::secrets::table_looks_secret;
 use crate::attachment::table::Table;
+use crate::engines::person::map::column_names::refers_plainly_to;
 use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::link::Link;
 use pgrx::pg_sys::Oid;
@@ -93,6 +94,19 @@ enum Topic {
         is_optional: bool,
     },
     Table(Oid),
+    ReferencedBy(Oid),
+    AnyTable,
+}
+
+/// A statement with more lines than this is arranged again, with [`Grouping::Coarse`].
+const MOST_FINE_LINES: usize = 20;
+
+#[derive(Clone, Copy, PartialEq)]
+enum Grouping {
+    Fine,
+    /// Also combines the children of all answered tables, all optional children, the tables that one
+    /// table references, and those with `user_id` beside another key.
+    Coarse,
 }
 
 /// Each element has the offers for one table, beginning with the proposed one. Parents come first.
@@ -115,6 +129,14 @@ impl<'a> Line<'a> {
             offers.sort_by_cached_key(|offer| (offer.rank, offer.column_name()));
         }
 
+        let lines = Line::group(tables.clone(), Grouping::Fine);
+        if lines.len() <= MOST_FINE_LINES {
+            return lines;
+        }
+        Line::group(tables, Grouping::Coarse)
+    }
+
+    fn group(mut tables: Vec<Vec<&'a Offer>>, grouping: Grouping) -> Vec<Line<'a>> {
         let mut topics = Vec::<(Oid, Topic)>::new();
         let mut lines = Vec::<(Topic, Line)>::new();
         while !tables.is_empty() {
@@ -126,7 +148,7 @@ impl<'a> Line<'a> {
             let next = tables.iter().position(|offers| !waits(offers));
             let offers = tables.remove(next.unwrap_or_default());
 
-            let topic = topic(&offers, &topics);
+            let topic = topic(&offers, &topics, grouping);
             topics.push((offers[0].table.oid, topic.clone()));
             match lines.iter_mut().find(|(known, _)| *known == topic) {
                 Some((_, line)) => line.0.push(offers),
@@ -169,7 +191,15 @@ impl<'a> Line<'a> {
     /// Describes the keys, and lists the others that the reader may put in their place.
     pub fn note(&self) -> String {
         let first = &self.0[0];
-        let mut notes = vec![first[0].note.clone()];
+        let mut notes = Vec::new();
+        for offer in self.0.iter().map(|offers| offers[0]) {
+            let is_below = self
+                .offers()
+                .any(|one| offer.parent() == Some(one.table.oid));
+            if (notes.is_empty() || !is_below) && !notes.contains(&offer.note) {
+                notes.push(offer.note.clone());
+            }
+        }
         if table_looks_secret(&first[0].table) {
             notes.push("looks secret".to_owned());
         }
@@ -199,20 +229,32 @@ fn parties<'a>(offers: &[&'a Offer]) -> impl Iterator<Item = &'a Offer> {
 }
 
 /// Decides with which tables this one shares its line. `known` has the topics of earlier tables.
-fn topic(offers: &[&Offer], known: &[(Oid, Topic)]) -> Topic {
+fn topic(offers: &[&Offer], known: &[(Oid, Topic)], grouping: Grouping) -> Topic {
+    let is_coarse = grouping == Grouping::Coarse;
     let proposed = offers[0];
     let table = &proposed.table;
     match proposed.kind {
         _ if table_looks_secret(table) => Topic::Table(table.oid),
+        OfferKind::Referencing(other) if is_coarse => Topic::ReferencedBy(other),
         OfferKind::Referencing(_) => Topic::Table(table.oid),
         OfferKind::Party | OfferKind::Account => {
             // Tables with `created_by` share a line, whether their second key is `updated_by` or
             // `deleted_by`. But one with a single key has another line, which proposes that key.
             let best = parties(offers).filter(|offer| offer.rank == proposed.rank);
+            let mut names: BTreeSet<_> = best.map(|offer| offer.column.name.clone()).collect();
+            let is_usual = |name: &String| refers_plainly_to(name, "users");
+            if is_coarse && names.iter().any(is_usual) {
+                names.retain(is_usual);
+            }
+            let has_choice = parties(offers).count() > 1;
             Topic::Keys {
-                names: best.map(|offer| offer.column.name.clone()).collect(),
-                has_choice: parties(offers).count() > 1,
-                note: proposed.note.clone(),
+                names,
+                has_choice,
+                note: if has_choice {
+                    String::new()
+                } else {
+                    proposed.note.clone()
+                },
             }
         }
         OfferKind::Child(parent) => {
@@ -224,7 +266,11 @@ fn topic(offers: &[&Offer], known: &[(Oid, Topic)]) -> Topic {
                 Some(topic) if is_subtype && !is_secret => topic,
                 Some(topic @ Topic::Below { .. }) if !is_optional => topic,
                 above => Topic::Below {
-                    parents: Box::new(above.unwrap_or(Topic::Table(parent))),
+                    parents: Box::new(match above {
+                        _ if is_coarse && is_optional => Topic::AnyTable,
+                        None if is_coarse && !is_secret => Topic::AnyTable,
+                        above => above.unwrap_or(Topic::Table(parent)),
+                    }),
                     is_optional,
                 },
             }
