@@ -12,7 +12,7 @@ from django.db import connection, transaction
 from oscar.test import factories
 from report import Report, sql
 
-MOST_LINES = 40
+MOST_LINES = 20
 QUESTIONS = "SELECT check_name, detail FROM community_core.status() WHERE level <> 'ok'"
 
 

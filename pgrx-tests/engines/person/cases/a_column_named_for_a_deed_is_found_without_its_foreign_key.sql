@@ -24,4 +24,5 @@ FROM verify_erasure('"User"', 'ada');
 SELECT hint FROM status() WHERE check_name = 'personal_data' \gexec
 SELECT declare_personal_data('notes', 'created_by_id');
 SELECT declare_personal_data('posts', 'authorId', holds => 'nobody');
-SELECT test.equal(count(*), 0, 'questions, since a nullable acting key raises none') FROM status() WHERE check_name = 'personal_data';
+SELECT declare_rows('events', 'performedBy', 'no');
+SELECT test.equal(count(*), 0, 'questions') FROM status() WHERE check_name = 'personal_data';

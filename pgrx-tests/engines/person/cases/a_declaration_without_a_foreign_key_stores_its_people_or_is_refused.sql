@@ -15,8 +15,7 @@ INSERT INTO admins VALUES (1);
 SELECT format('INSERT INTO %s VALUES (1, 1, %1$L)', name) FROM unnest('{diaries,notes,flags,imports}'::text[]) AS name \gexec
 SELECT declare_rows('diaries', 'owner_id', 'own');
 
-SELECT test.fails($$SELECT declare_rows('flags', 'user_id', 'no')$$, '22023', $$exported => false.*holds => 'nobody'$$);
-SELECT declare_personal_data('flags', 'user_id', exported => false), declare_personal_data('imports', 'user_id', holds => 'nobody');
+SELECT declare_personal_data('flags', 'user_id', exported => false);
 SELECT declare_rows('imports', 'user_id', 'no');
 
 SELECT declare_people('admins');

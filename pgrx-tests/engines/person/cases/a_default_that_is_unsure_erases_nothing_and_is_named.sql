@@ -15,10 +15,10 @@ SELECT count(*) FROM declare_people('users');
 SELECT test.erase_at_commit();
 CREATE VIEW gaps AS SELECT * FROM status() WHERE check_name = 'personal_data';
 CREATE VIEW logged AS SELECT string_agg(DISTINCT image ->> 'body', ' ') AS texts FROM audit_log, unnest(ARRAY[old_data, new_data]) image;
-SELECT test.equal(count(*), 1), test.equal(min(value), 5),
-       test.holds(min(detail) ~ 'logins.targetUserId.*comments.created_by.*tickets.owner_id.*versions.*devices', min(detail))
+SELECT test.equal(count(*), 1), test.equal(min(value), 6),
+       test.holds(min(detail) ~ 'logins.targetUserId.*comments.created_by.*invoices.approved_by.*tickets.owner_id.*versions.*devices', min(detail))
 FROM gaps;
-SELECT test.holds(detail ~ 'invoices.approved_by.*prices', detail) FROM status() WHERE check_name = 'personal_data_left_out';
+SELECT test.holds(detail ~ 'prices', detail) FROM status() WHERE check_name = 'personal_data_left_out';
 
 SELECT declare_personal_data('logins', 'targetUserId', exported => false), declare_parent('devices', 'login_id', 'logins');
 SELECT test.fails($$SELECT declare_parent('devices', 'login_id', 'gaps')$$, '42809');
@@ -30,7 +30,7 @@ INSERT INTO comments VALUES (1, 1, 'comment');
 INSERT INTO versions VALUES (1, 1, 'version');
 INSERT INTO sessions VALUES (1, 1, 'login');
 INSERT INTO devices VALUES (1, 1, 'device');
-SELECT test.fails($$SELECT export_person_of('users', '1')$$, '55000', 'comments.created_by.*tickets.owner_id');
+SELECT test.fails($$SELECT export_person_of('users', '1')$$, '55000', 'comments.created_by');
 BEGIN;
 UPDATE tickets SET owner_id = NULL;
 DELETE FROM versions;

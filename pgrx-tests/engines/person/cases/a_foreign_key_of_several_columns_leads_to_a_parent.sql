@@ -9,8 +9,9 @@ CREATE TABLE other_orders PARTITION OF orders DEFAULT;
 CREATE TABLE items (id int PRIMARY KEY, ordered_at timestamptz, order_id bigint, title text,
                     FOREIGN KEY (ordered_at, order_id) REFERENCES orders ON DELETE CASCADE);
 CREATE TABLE wishes (id int PRIMARY KEY, item_id int REFERENCES items ON DELETE CASCADE, title text);
+SELECT count(*) FROM declare_people('members');
 SELECT test.equal(string_agg(table_name || '.' || column_name, ', '), 'public.items.order_id, public.wishes.item_id')
-FROM declare_people('members') WHERE NOT exported;
+FROM personal_data() WHERE NOT exported;
 SELECT audit_changes(name, erasable => true) FROM unnest('{orders,items,wishes}'::regclass[]) AS name;
 SELECT test.erase_at_commit();
 

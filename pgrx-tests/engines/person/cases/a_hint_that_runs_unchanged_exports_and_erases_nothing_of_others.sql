@@ -30,7 +30,7 @@ INSERT INTO api_token VALUES ('k', 1, 'token');
 INSERT INTO likes VALUES (2, 1, true, 'other');
 
 SELECT hint FROM test.questions \gexec
-SELECT test.equal(string_agg(name[1], ' ' ORDER BY name[1] COLLATE "C"), 'api_token.user_id cards.board_id complaints.accused_id '
+SELECT test.equal(string_agg(name[1], ' ' ORDER BY name[1] COLLATE "C"), 'api_token.user_id cards.board_id cards.updated_by complaints.accused_id '
                   'complaints.created_by likes.user_id matches.other_id matches.user_id plans.owner_id', 'nothing is settled')
 FROM test.questions, regexp_matches(detail, 'public\.(\w+\.\w+)', 'g') name;
 SELECT hint FROM test.questions \gexec
@@ -43,7 +43,7 @@ SELECT test.holds(test.remains('1') ~ 'likes.liked_id key 1', test.remains('1'))
 
 -- The answer for a polymorphic key exports no row of another, and no line offers the chosen person's key.
 ALTER TABLE "odd */ notes" RENAME TO notes;
-SELECT declare_rows(t, c, 'own') FROM test.lines WHERE t || c ~ 'liked_id|notes';
+SELECT declare_rows('notes', 'user_id', 'own');
 SELECT substring(hint FROM 'if the rows are the person''s: ([^\n]*?); otherwise') FROM test.questions \gexec
 SELECT test.equal(count(*), 0, 'offers of liked_id') FROM test.lines WHERE c || note ~ 'liked_id';
 SELECT declare_rows(t, c, 'no') FROM test.lines;

@@ -1,5 +1,5 @@
 -- modules: none
--- Rails stores the model's name, such as Coach, in owner_type. The hint's condition must match it.
+-- Rails stores the model's name, such as Coach, in owner_type. The condition of an answer must match it.
 CREATE TABLE notes (id int PRIMARY KEY, owner_id int, owner_type text);
 DO $$
 DECLARE
@@ -8,8 +8,9 @@ BEGIN
     FOREACH names SLICE 1 IN ARRAY '{{coaches,Coach}, {parties,Party}, {rookies,Rookie}, {witnesses,Witness}, {nurses,Nurse}}'::text[] LOOP
         EXECUTE format('CREATE TABLE %I (id int PRIMARY KEY)', names[1]);
         PERFORM community_core.declare_people(names[1]::regclass);
-        PERFORM test.holds(string_agg(hint, ' ') ~ quote_literal(names[2]), string_agg(hint, ' '))
-        FROM community_core.status() WHERE check_name = 'personal_data';
+        PERFORM community_core.declare_rows('notes', 'owner_id', 'own');
+        INSERT INTO notes VALUES (1, 7, names[2]), (2, 7, 'Team');
+        PERFORM test.equal(string_agg(data ->> 'owner_type', ' '), names[2]) FROM community_core.export_person_of(names[1]::regclass, '7');
         ROLLBACK;
     END LOOP;
 END $$;

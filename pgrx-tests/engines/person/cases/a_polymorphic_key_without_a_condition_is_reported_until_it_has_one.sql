@@ -17,6 +17,8 @@ CREATE VIEW test.asked AS SELECT * FROM status() WHERE check_name = 'personal_da
 CREATE FUNCTION test.exported(name text) RETURNS text LANGUAGE sql
 RETURN (SELECT string_agg(data ->> 'id', ',' ORDER BY data ->> 'id') FROM export_person_of('users', '1') WHERE table_name = 'public.' || name);
 
+SELECT declare_rows('files', 'record_id', 'no');
+
 -- declare_rows adds the condition for the table of people that declare_parent has named.
 SELECT declare_parent('pages', 'owner_id', 'users');
 SELECT test.equal(array_agg(object), '{public.pages.owner_id}') FROM test.asked;

@@ -7,7 +7,7 @@ INSERT INTO users VALUES (1), (2);
 CREATE TABLE files (id int PRIMARY KEY, owner_type text, owner_id int);
 SELECT audit_tables();
 SELECT declare_people('users');
-SELECT test.holds(bool_or(hint ~ 'where owner_type = ..User')) FROM status() WHERE check_name = 'personal_data';
+SELECT test.holds(bool_or(hint ~ $$'public.files', 'owner_id', NULL$$)) FROM status() WHERE check_name = 'personal_data';
 CREATE TABLE staff (id int PRIMARY KEY);
 SELECT declare_people('staff');
 SELECT test.erase_at_commit();

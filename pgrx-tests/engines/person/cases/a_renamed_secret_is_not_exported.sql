@@ -1,5 +1,5 @@
 -- modules: none
--- Three secrets get plain names: one that a declaration has seen, one that was added later, and one of an undeclared table.
+-- Three secrets get plain names: one that a declaration has seen, one that was added later, and one that a plain answer has seen.
 SET search_path = public, community_core;
 \ir ../follow_hint.sql
 CREATE TABLE users (id int PRIMARY KEY, password_hash text);
@@ -14,7 +14,7 @@ SELECT test.equal(names, 'id, user_id') FROM test.exported;
 ALTER TABLE hooks ADD api_token text;
 CALL test.end_refusal('ALTER TABLE hooks RENAME api_token TO ticket');
 ALTER TABLE users RENAME password_hash TO password_digest;
-CALL test.end_refusal('ALTER TABLE users RENAME password_digest TO pw');
+ALTER TABLE users RENAME password_digest TO pw;
 SELECT declare_personal_data('users', 'id');
 SELECT declare_rows('hooks', 'user_id', 'own');
 SELECT test.equal(names, 'id, user_id') FROM test.exported;

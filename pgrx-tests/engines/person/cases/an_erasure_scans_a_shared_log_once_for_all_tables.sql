@@ -9,6 +9,7 @@ ALTER TABLE audit_log SET (autovacuum_enabled = off);
 INSERT INTO users VALUES (1), (2), (3);
 SELECT format('CREATE TABLE t%s (id int PRIMARY KEY, user_%1$s bigint REFERENCES users ON DELETE CASCADE)', n),
        format($$SELECT audit_changes('t%s', erasable => true)$$, n),
+       format($$SELECT declare_rows('t%s', 'user_%1$s', 'own')$$, n),
        format('INSERT INTO t%s SELECT n, least(n, 3) FROM generate_series(1, 300) n', n) FROM generate_series(1, 6) n \gexec
 CREATE FUNCTION scans_to_erase(id text) RETURNS bigint LANGUAGE plpgsql AS $$
 DECLARE

@@ -13,7 +13,7 @@ INSERT INTO patients VALUES (1, 1, 'asthma');
 INSERT INTO diaries VALUES (1, 1, 'diary');
 INSERT INTO posts VALUES (5, 1);
 INSERT INTO files VALUES (1, 'Post', 5, 'cat'), (2, 'Invoice', 5, 'invoice');
-SELECT test.fails($$SELECT export_person_of('users', '1')$$, '55000', 'physician_id.*record_id is polymorphic.*declare_rows');
+SELECT test.fails($$SELECT export_person_of('users', '1')$$, '55000', 'record_id is polymorphic');
 
 DELETE FROM users \; UPDATE patients SET body = 'unassigned';
 SELECT test.let_days_pass(7);

@@ -50,9 +50,9 @@ BEGIN
         PERFORM test.equal((TABLE test.map), before, 'the map after the unchanged statement');
 
         answers := '';
-        FOR line IN SELECT regexp_matches(statement, $r$\(\s*'([\w.]+)',\s+'([\w.]+)',\s+NULL,\s+'([^']*)'$r$, 'g') LOOP
-            line[2] := test.any_of(VARIADIC line[2] || ARRAY(SELECT (regexp_matches(line[3], '\mor (?!else\M)([\w.]+)', 'g'))[1]));
-            line[3] := test.any_of('own', 'shared', CASE WHEN line[3] ~ 'instead of no' THEN 'own' ELSE 'no' END);
+        FOR line IN SELECT ARRAY[t, c, CASE count(*) OVER (PARTITION BY lines.line) WHEN 1 THEN note ELSE '' END] FROM test.lines ORDER BY place LOOP
+            line[2] := test.any_of(VARIADIC string_to_array(line[2], ' or ') || ARRAY(SELECT (regexp_matches(line[3], '\mor ([\w.]+)', 'g'))[1]));
+            line[3] := test.any_of('own', 'shared', 'no');
             PERFORM declare_rows(line[1], line[2], line[3]), nextval('test.answered');
             answers := answers || line::text;
         END LOOP;

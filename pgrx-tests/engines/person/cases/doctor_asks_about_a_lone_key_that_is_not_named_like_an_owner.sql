@@ -13,6 +13,6 @@ INSERT INTO employees VALUES (1);
 INSERT INTO patients VALUES (1, 1);
 CREATE VIEW test.exported AS SELECT count(*) FROM export_person_of('employees', '1') WHERE table_name = 'public.patients';
 
-SELECT test.equal(test.listed(), 'patients:physician_id pupils:teacherId'), test.fails('TABLE test.exported', '55000', 'physician_id');
-SELECT test.reply('patients', 'no'), test.reply('pupils', 'own');
+SELECT test.equal(test.listed(), 'badges:holder patients:physician_id pupils:teacherId with_posted_by:posted_by'), test.fails('TABLE test.exported', '55000', 'physician_id');
+SELECT test.reply('patients', 'no'), test.reply('pupils', 'own'), test.reply('badges', 'own'), test.reply('with_posted_by', 'own');
 SELECT test.equal(detail, ''), test.equal((TABLE test.exported), 0, 'exported patients') FROM test.asked;

@@ -9,14 +9,14 @@ CREATE TABLE diaries (id int PRIMARY KEY, user_id int, shop_id int);
 CREATE TABLE boards (id int PRIMARY KEY, creator_user_id int);
 CREATE TABLE votes (id int PRIMARY KEY, voter_id int, voter_type text, votable_id int, votable_type text);
 SELECT audit_tables(), declare_people('shop_user_account');
-SELECT test.equal(test.listed(), 'boards:creator_user_id diaries:user_id');
+SELECT test.equal(test.listed(), 'boards:creator_user_id diaries:user_id votes:votable_id or voter_id');
 
 INSERT INTO shop_user_account VALUES (1);
 INSERT INTO votes VALUES (1, 1, 'Robot', 1, 'Board'), (2, 1, 'Shop::UserAccount', 1, 'Board');
 ALTER TABLE votes ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
 CREATE POLICY of_tenant ON votes USING (current_setting('app.tenant') = 'one');
-SELECT test.equal(test.listed(), 'boards:creator_user_id diaries:user_id votes:voter_id');
-SELECT declare_rows(t, c, 'own') FROM test.lines;
+SELECT test.equal(test.listed(), 'boards:creator_user_id diaries:user_id votes:votable_id or voter_id');
+SELECT declare_rows(t, replace(c, 'votable_id or ', ''), 'own') FROM test.lines;
 SELECT test.equal(test.listed(), NULL);
 SELECT test.equal(string_agg(data ->> 'id', ' '), '2') FROM export_person_of('shop_user_account', '1') WHERE table_name = 'public.votes';
 

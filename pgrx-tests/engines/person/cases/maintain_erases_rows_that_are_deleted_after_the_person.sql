@@ -37,7 +37,7 @@ SELECT test.equal(count(*), 0, 'verification faults') FROM verify_audit();
 -- Two people leave together, and their reviews stay without them for a while.
 CREATE TABLE reviews (id int PRIMARY KEY, author_id bigint REFERENCES users ON DELETE SET NULL, body text);
 INSERT INTO reviews VALUES (1, 2, 'bob'), (2, 3, 'cy'), (3, NULL, 'guest');
-SELECT audit_changes('reviews', erasable => true);
+SELECT audit_changes('reviews', erasable => true), declare_rows('reviews', 'author_id', 'own');
 DELETE FROM users;
 DELETE FROM reviews;
 CALL maintain();

@@ -12,6 +12,6 @@ CREATE TABLE attachments (id int PRIMARY KEY, letter_id int REFERENCES letters, 
 SELECT community_core.audit_tables();
 SELECT community_core.declare_people('users');
 
-SELECT test.equal(test.listed(), 'circles:moderators.circle_id');
-SELECT test.reply('circles', 'shared');
+SELECT test.equal(test.listed(), NULL);
+SELECT community_core.declare_rows('circles', 'moderators.circle_id', 'shared');
 SELECT test.equal(test.listed(), NULL);

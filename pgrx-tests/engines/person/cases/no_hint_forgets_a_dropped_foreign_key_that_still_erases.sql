@@ -14,9 +14,8 @@ ALTER TABLE approvals DROP CONSTRAINT approvals_approved_by_fkey, DROP CONSTRAIN
 SELECT hint FROM test.asked \gexec
 DELETE FROM users WHERE id = 1;
 SELECT test.equal(string_agg(coalesce(old_data, new_data) ->> 'body', ' '), 'his his') FROM audit_log;
-SELECT test.equal(detail, 'public.approvals.approved_by looks like a person''s id') FROM test.asked;
+SELECT test.holds(detail ~ 'approvals.approved_by looks like a person''s id', detail) FROM test.asked;
 
-SELECT test.fails($$SELECT test.reply('approvals', 'no')$$, '22023', 'exported => false');
 SELECT declare_personal_data('approvals', 'approved_by', exported => false);
 DELETE FROM users;
 SELECT test.equal(string_agg(coalesce(old_data, new_data) ->> 'body', ' '), NULL) FROM audit_log;

@@ -23,18 +23,18 @@ SELECT audit_tables();
 SELECT declare_people('users');
 CALL maintain();
 
-SELECT test.equal(test.listed(), 'letters:sender_id clicks:target_user_id bans:user_id clicks:user_id '
-                                 'polls:posts.poll_id media:post_id crops:image themes:polls.theme_id');
-SELECT test.equal(note, 'or recipient_id, or checked_by') FROM test.lines WHERE t = 'public.letters';
+SELECT test.equal(test.listed(), 'bans:banner_id or user_id clicks:target_user_id or user_id letters:recipient_id or sender_id or checked_by '
+                                 'media:post_id crops:image pages:updated_by polls:posts.poll_id themes:polls.theme_id');
+SELECT test.equal(note, 'child of posts, or reviewer_id of public.media') FROM test.lines WHERE t = 'public.media';
 SELECT test.equal(note, 'or public.posts.quiz, or public.votes.poll_id') FROM test.lines WHERE t = 'public.polls';
-SELECT test.holds(detail ~ name, name) FROM status(), unnest('{likes.post_id,credits.post_id,pages.updated_by,users.inviter_id,invitations}'::text[]) AS name
+SELECT test.holds(detail ~ name, name) FROM status(), unnest('{likes.post_id,credits.post_id,users.inviter_id,invitations}'::text[]) AS name
 WHERE check_name = 'personal_data_left_out';
 
 SELECT report, test.sql_of(report) AS statement FROM test.report() AS report \gset
 SELECT test.equal(regexp_count(:'statement', ';'), 1, 'statements'),
-       test.holds(:'report' ~ 'without a question:.*likes.user_id.*No key.*invitations', :'report');
+       test.holds(:'report' ~ 'by declare_people:.*likes.user_id.*No key.*invitations', :'report');
 SELECT test.fails(replace(:'statement', 'NULL,', '''mine'','), '22023', 'own, shared and no');
-SELECT replace(:'statement', 'NULL,', '''own'',') \gexec
+SELECT replace(regexp_replace(:'statement', ' or \w+', '', 'g'), 'NULL,', '''own'',') \gexec
 SELECT test.equal(test.report(), 'No problems found.');
 
 -- Only a later key raises a question.
@@ -44,6 +44,7 @@ SELECT test.equal(test.listed(), 'letters:courier_id'), test.reply('letters', 'n
 -- A revision copies the post of another user, so it keeps its question and its calls.
 CREATE TABLE post_histories (id int PRIMARY KEY, post_id int NOT NULL REFERENCES posts, user_id int NOT NULL REFERENCES users);
 SELECT audit_tables();
+SELECT declare_rows('post_histories', 'user_id', 'own');
 SELECT substring(hint FROM 'deleted revisions[^:]*: ([^;]*)') FROM test.warnings WHERE detail ~ '^public.post_histories.post_id refers' \gexec
 SELECT test.equal(test.warned(), NULL);
 
@@ -53,4 +54,4 @@ CREATE TABLE shifts (id int PRIMARY KEY, giver int REFERENCES staff, taker int R
 ALTER TABLE bans ADD witness_id int REFERENCES users;
 SELECT audit_tables();
 SELECT declare_people('staff');
-SELECT test.holds(sql ~ '^[^;]*shifts[^;]*bans[^;]*;$', sql) FROM test.sql_of(test.report()) AS sql;
+SELECT test.holds(sql ~ '^[^;]*bans[^;]*shifts[^;]*;$', sql) FROM test.sql_of(test.report()) AS sql;

@@ -8,7 +8,7 @@ CREATE TABLE participants (id int PRIMARY KEY, user_id text REFERENCES users ON 
 CREATE TABLE votes (id int PRIMARY KEY, participant_id int REFERENCES participants ON DELETE CASCADE, poll_id int REFERENCES polls);
 SELECT count(*) FROM declare_people('users');
 SELECT declare_rows('participants', 'user_id', 'own');
-CREATE VIEW named AS SELECT count(*) FROM status() WHERE check_name = 'personal_data_left_out' AND detail ~ 'participant_id';
+CREATE VIEW named AS SELECT count(*) FROM status() WHERE check_name = 'personal_data' AND detail ~ 'participant_id';
 SELECT test.equal((TABLE named), 1, 'reports before the declaration');
 SELECT declare_personal_data('votes', 'participant_id', holds => 'parent');
 SELECT test.equal((TABLE named), 0, 'reports after the declaration');

@@ -39,14 +39,13 @@ CREATE TABLE gifts (order_ptr_id int PRIMARY KEY REFERENCES orders ON DELETE CAS
 SELECT audit_tables();
 SELECT test.erase_at_commit();
 INSERT INTO gifts VALUES (1, 'Cheers');
-SELECT test.equal(detail, 'public.gifts.order_ptr_id extends a person''s row, but is not exported') FROM test.problems;
+SELECT test.equal(detail, 'public.gifts.order_ptr_id refers to a row of public.orders, but is not exported') FROM test.problems;
 SELECT test.reply('gifts', 'own');
 SELECT test.equal(count(*), 1, 'exported gifts') FROM export_person_of('users', '4') WHERE data ? 'greeting';
 
 DELETE FROM users WHERE id = 4 \; DELETE FROM addresses WHERE id = 1;
-SELECT detail, hint FROM test.problems \gset
-SELECT test.holds(:'detail' ~ '^no erasure reaches the recording of public.addresses'), test.holds(:'hint' ~ 'settle_leftovers');
-SELECT test.reply('addresses', 'own');
+SELECT test.holds(detail ~ 'no erasure reaches the recording of public.addresses', detail) FROM status() WHERE check_name = 'personal_data_left_out';
+SELECT declare_rows('addresses', 'orders.address_id', 'own');
 SELECT test.reply('depots', 'no');
 SELECT settle_leftovers('addresses', 'erase_unknown');
 SELECT test.equal(test.logged('Quay'), '');

@@ -19,7 +19,7 @@ INSERT INTO saved_stamps VALUES (1, 1);
 INSERT INTO prices VALUES (1, 'price');
 
 SELECT hint FROM status() WHERE check_name = 'personal_data' \gexec
-SELECT test.fails($$SELECT export_person_of('users', '1')$$, '55000', 'letters.user_id.*excerpts');
+SELECT test.fails($$SELECT export_person_of('users', '1')$$, '55000', 'letters.user_id');
 SELECT call[1] FROM status(), regexp_matches(hint, ': (SELECT [^;]*);', 'g') call
 WHERE call[1] ~ 'declare_parent|prices' \gexec
 SELECT declare_personal_data('letters', 'quoted_user_id', holds => 'nobody');

@@ -9,7 +9,7 @@ CREATE TABLE lines (id int PRIMARY KEY, order_id int, day date, FOREIGN KEY (ord
 CREATE TABLE labels (id int PRIMARY KEY, code text REFERENCES orders (code) ON DELETE CASCADE);
 CREATE TABLE flags (id int PRIMARY KEY, owner_type text, owner_id text);
 CREATE TABLE reused (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE CASCADE ON UPDATE CASCADE);
-CREATE TABLE unlinked (id int PRIMARY KEY, user_id int CONSTRAINT link REFERENCES users);
+CREATE TABLE unlinked (id int PRIMARY KEY, user_id int NOT NULL CONSTRAINT link REFERENCES users);
 CREATE TABLE permanent (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE CASCADE ON UPDATE CASCADE);
 SELECT audit_tables();
 SELECT declare_people('users');

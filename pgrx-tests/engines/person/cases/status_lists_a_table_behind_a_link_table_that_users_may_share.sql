@@ -1,5 +1,6 @@
 -- modules: none
 -- slow
+-- Other rows reference talks too, so that table is only listed. It can still be declared.
 \ir ../answers.sql
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE rooms (id int PRIMARY KEY);
@@ -14,14 +15,9 @@ SELECT audit_tables();
 SELECT declare_people('users');
 SELECT test.erase_at_commit();
 SELECT hint FROM test.asked \gexec
-SELECT test.equal(test.listed(), 'talks:speakers.talk_id');
-SELECT test.equal(note, 'users may share it') FROM test.lines WHERE t = 'public.talks';
-BEGIN;
-SELECT test.reply('talks', 'no');
 SELECT test.equal(detail, '') FROM test.asked;
-ROLLBACK;
-
-SELECT test.reply('talks', 'own');
+SELECT test.holds(detail ~ 'public.talks', detail) FROM status() WHERE check_name = 'personal_data_left_out';
+SELECT declare_rows('talks', 'speakers.talk_id', 'own');
 SELECT test.equal(test.listed(), NULL, 'the slots of a talk are not offered to each of its speakers');
 INSERT INTO users VALUES (1), (2);
 INSERT INTO talks VALUES (1, NULL, 'hers'), (2, NULL, 'shared');

@@ -14,7 +14,7 @@ INSERT INTO pages VALUES (1, 1, 2, 2, 'deleted'), (2, 1, NULL, 2, 'live');
 INSERT INTO sections VALUES (1, 2, 'section');
 
 SELECT hint FROM status() WHERE check_name = 'personal_data' \gexec
-SELECT test.equal(test.listed(), 'pages:author_id sections:page_id');
+SELECT test.equal(test.listed(), 'pages:author_id or approved_by_user_id or updated_by_id sections:page_id');
 DELETE FROM pages WHERE id = 1;
 DELETE FROM users WHERE id = 2;
 SELECT test.equal(string_agg(new_data ->> 'body', ' ' ORDER BY id), 'deleted live section') FROM audit_log;

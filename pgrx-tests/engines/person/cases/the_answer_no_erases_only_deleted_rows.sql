@@ -24,7 +24,7 @@ SELECT jsonb_object_agg(table_name, erased) AS by_default FROM erase_person('use
 ROLLBACK;
 SELECT declare_rows(name, key, 'own') FROM test.kinds;
 SELECT declare_rows(name, key, 'no') FROM test.kinds;
-SELECT test.equal(string_agg(table_name, ' ') FILTER (WHERE erased > coalesce((:'by_default'::jsonb ->> table_name)::int, 0)), NULL, 'tables that lose more'),
+SELECT test.equal(string_agg(table_name, ' ') FILTER (WHERE erased > coalesce((:'by_default'::jsonb ->> table_name)::int, 0)), 'public.t1 public.t2', 'nullable keys that erase only after an answer'),
        test.equal(count(*) FILTER (WHERE erased = 2), 10, 'tables that still lose their deleted row')
 FROM erase_person('users', '1');
 
@@ -32,6 +32,7 @@ FROM erase_person('users', '1');
 SELECT declare_rows('lists', 'account', 'no');
 SELECT test.equal(string_agg(concat_ws(' ', column_name, exported, stays), ', '), 'account f t, user_id f f')
 FROM personal_data() WHERE table_name = 'public.lists';
+INSERT INTO lists VALUES (1, NULL, 1);
 SELECT test.fails($$SELECT export_person_of('users', '1')$$, '55000', 'lists.user_id');
 SELECT declare_rows('lists', 'user_id', 'no');
 SELECT test.equal(string_agg(table_name, ' '), 'public.posts public.users') FROM export_person_of('users', '1');
