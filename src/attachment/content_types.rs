@@ -39,7 +39,7 @@ impl ContentTypes {
              AND to_regclass(format('%I.%I', {}, {default_table})) IS NULL",
             self.0.name,
             quote_literal(&table.name.relation),
-            literal_list(&spellings(&table.name.relation)),
+            literal_list(spellings(&table.name.relation)),
             quote_literal(&table.name.schema)
         )
     }

@@ -26,18 +26,11 @@ INSERT INTO asked VALUES ('public.farewells.patron');
 DO $$
 DECLARE
     line test.lines;
-    hint text;
 BEGIN
     FOR round IN 1..2 LOOP
         FOR line IN TABLE test.lines LOOP
             INSERT INTO asked VALUES (line.t || '.' || line.c);
-            BEGIN
-                PERFORM declare_rows(line.t, line.c, pg_temp.any_of('own', 'shared', 'no'));
-            EXCEPTION WHEN invalid_parameter_value THEN
-                -- Without a foreign key, "no" is refused, and its hint offers two calls.
-                GET STACKED DIAGNOSTICS hint = PG_EXCEPTION_HINT;
-                EXECUTE 'SELECT ' || substring(hint FROM pg_temp.any_of('If it does, call (.*)\. Otherwise', 'Otherwise call (.*)\.$'));
-            END;
+            PERFORM declare_rows(line.t, pg_temp.any_of(VARIADIC string_to_array(line.c, ' or ')), pg_temp.any_of('own', 'shared', 'no'));
         END LOOP;
     END LOOP;
 END $$;

@@ -18,6 +18,7 @@ INSERT INTO pages VALUES (70, 'good', test.id(1), 'Ada', NULL), (71, 'good', tes
 INSERT INTO drafts VALUES (80, test.id(1), 'private');
 SELECT audit_tables();
 SELECT declare_people('staff');
+SELECT declare_rows('drafts', 'staff_id', 'own');
 SELECT test.erase_at_commit();
 SELECT format('SET community_core.audit_context = %L', context), statement FROM (VALUES
     ('edit', $$UPDATE pages SET body = 'bad', updated_by = test.id(2), editor = 'Bob' WHERE id = 70$$),

@@ -10,7 +10,10 @@ SELECT community_core.declare_personal_data('letters', 'sender_id', exclude => '
 \setenv PGOPTIONS
 
 \set said `psql -Xqc 'ALTER TABLE letters DROP address' 2>&1`
-SELECT test.holds(:'said' ~ 'NOTICE: +column "address" of public.letters leaves the personal data.* create call again', :'said');
+SELECT test.equal(:'said'::text, '', 'an exclusion outlasts its column');
+SELECT community_core.declare_personal_data('members', 'id', covers => '{note}');
+\set said `psql -Xqc 'ALTER TABLE members DROP note' -c 'ALTER TABLE members ADD note text' 2>&1`
+SELECT test.holds(:'said' ~ 'NOTICE: +column "note" of public.members leaves the personal data.* create call again', :'said');
 
 \set said `psql -Xqc 'ALTER TABLE members DROP note' -c 'ALTER TABLE members DROP score; ALTER TABLE members ADD score int' 2>&1`
 SELECT test.equal(:'said'::text, '', 'a column without a rule, and one that returns in the same transaction');

@@ -6,7 +6,6 @@ CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE talks (id int PRIMARY KEY, user_id int, verdict text);
 SELECT declare_people('users');
 CREATE TABLE test.rules (name, call) AS VALUES
-    ('verdict', $$SELECT declare_personal_data('talks', 'user_id', exclude => '{verdict}')$$),
     ('user_id', $$SELECT declare_personal_data('talks', 'user_id', exclude => '{verdict}')$$);
 SELECT call FROM test.rules \gexec
 

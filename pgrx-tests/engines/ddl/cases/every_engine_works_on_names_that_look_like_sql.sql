@@ -20,6 +20,7 @@ SELECT protect_columns(:'item_table', immutable => ARRAY[:'who']);
 SELECT create_value_rules(:'item_table', jsonb_build_object(:'note', 'name 6'));
 SELECT test.holds(bool_and(recorded)) FROM audit_tables(ARRAY[:'people', :'item']);
 SELECT count(*) FROM declare_people(:'people_table');
+SELECT declare_rows(:'item_table', :'who', 'own');
 SELECT test.erase_at_commit();
 SELECT create_retention_policy(:'item_table', :'made', '1 day', 'anonymize', jsonb_build_object(:'note', '''gone'''));
 SELECT create_benchmark(quote_ident(:'figures'),

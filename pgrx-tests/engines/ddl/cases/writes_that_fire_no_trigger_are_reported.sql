@@ -32,12 +32,12 @@ SELECT 'SELECT ' || string_agg(call, '; SELECT ') AS all_calls FROM calls \gset
 \set said `:run :'all_calls'`
 SELECT test.equal(count(DISTINCT feature[1]), 7, :'said')
 FROM regexp_matches(:'said', 'WARNING:  writes to the inheritance children of public.users \(public.old_users\) .* its (.*)', 'gn') AS feature;
-SELECT test.equal(count(*), 8, 'features, of which declare_people adds two'), test.holds(bool_and((level = 'error') = (object ~ 'benchmark'))),
+SELECT test.equal(count(*), 9, 'features, of which declare_people adds three'), test.holds(bool_and((level = 'error') = (object ~ 'benchmark'))),
        test.holds(bool_and(hint ~ 'declarative partitioning')) FROM bypassed;
 SELECT test.holds(note ~ 'inheritance', note) FROM audit_tables('{users}');
 
 SELECT protect_columns('old_users', immutable => '{name}');
-SELECT test.equal(count(*), 7, 'a child with the same feature is covered') FROM bypassed;
+SELECT test.equal(count(*), 8, 'a child with the same feature is covered') FROM bypassed;
 ALTER TABLE old_users NO INHERIT users;
 SELECT test.equal(string_agg(detail, '; '), NULL) FROM bypassed;
 

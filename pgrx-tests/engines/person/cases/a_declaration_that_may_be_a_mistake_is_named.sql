@@ -28,6 +28,8 @@ SELECT test.holds(:'said' ~ 'WARNING.*leaves the row.*DELETE', :'said');
 
 ALTER TABLE prices ADD user_id int REFERENCES users ON DELETE CASCADE;
 INSERT INTO prices VALUES (1, 'offer', 1);
+SELECT test.fails($$SELECT test.exported('1')$$, '55000', 'prices.user_id');
+SELECT declare_rows('prices', 'user_id', 'own');
 SELECT test.equal(test.exported('1'), 'offer', 'a new key to people ends nobody');
 SELECT declare_personal_data('prices', 'id', holds => 'nobody');
 SELECT test.equal(test.exported('1'), NULL);

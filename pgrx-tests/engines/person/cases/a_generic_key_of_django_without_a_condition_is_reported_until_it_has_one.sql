@@ -16,7 +16,7 @@ CREATE VIEW test.asked AS SELECT * FROM status() WHERE check_name = 'personal_da
 CREATE FUNCTION test.exported(name text) RETURNS text LANGUAGE sql
 RETURN (SELECT string_agg(data ->> 'id', ',' ORDER BY data ->> 'id') FROM export_person_of('auth_user', '1') WHERE table_name = 'public.' || name);
 
-SELECT declare_rows('actions', 'actor_object_id', 'no');
+SELECT declare_rows('actions', 'actor_object_id', 'no'), declare_rows('django_content_type', 'notes.content_type_id', 'no');
 
 -- A column beside the generic key is no part of it.
 SELECT declare_personal_data('notes', 'user_id');

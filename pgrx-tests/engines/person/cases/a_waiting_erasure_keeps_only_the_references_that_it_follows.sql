@@ -14,6 +14,7 @@ CREATE TABLE notes (id int PRIMARY KEY, user_name text REFERENCES users (body) O
 CREATE TABLE photos (id int PRIMARY KEY, album_id int REFERENCES albums ON DELETE SET NULL);
 SELECT audit_changes(name, erasable => true) FROM unnest('{profiles,albums,books,posts,reviews,notes,photos}'::regclass[]) AS name;
 SELECT declare_rows('photos', 'album_id', 'own'), declare_rows('notes', 'user_name', 'own');
+SELECT declare_rows(name, 'user_id', 'own') FROM unnest('{profiles,albums,posts,reviews}'::regclass[]) AS name;
 
 -- Reverts the row's deletion, which is refused if nothing can be reverted. Returns whether the row exists afterwards.
 CREATE FUNCTION test.restores(target regclass, id int) RETURNS boolean LANGUAGE plpgsql SET client_min_messages = error AS $$

@@ -8,7 +8,7 @@ CREATE TABLE patients (id int PRIMARY KEY, created_by int REFERENCES users ON DE
 \ir ../logged.sql
 SELECT declare_rows('projects', 'owner_id', 'own');
 SELECT declare_personal_data('tasks', 'project_id', holds => 'parent'), set_option('projects', 'record', 'changes');
-SELECT test.holds(detail ~ 'patients.created_by may name') FROM test.questions;
+SELECT test.holds(detail ~ 'patients.created_by references a person') FROM test.questions;
 INSERT INTO users VALUES (1), (2);
 INSERT INTO patients VALUES (1, 1, 'dose');
 INSERT INTO projects VALUES (1, 2, 'tomas-plan');

@@ -5,6 +5,7 @@
 CREATE TABLE shelves (id int PRIMARY KEY);
 CREATE TABLE books (id int PRIMARY KEY, shelf_id int REFERENCES shelves ON DELETE SET NULL, user_id int REFERENCES users ON DELETE SET NULL);
 SELECT audit_changes(name, erasable => true) FROM unnest('{shelves,books}'::regclass[]) AS name;
+SELECT declare_rows('books', 'user_id', 'own');
 SELECT test.join(id::int, name) FROM unnest('{ada,bob,cy,dora,eve}'::text[]) WITH ORDINALITY AS people (name, id);
 INSERT INTO shelves VALUES (1);
 INSERT INTO books VALUES (1, 1, NULL), (2, NULL, 4);

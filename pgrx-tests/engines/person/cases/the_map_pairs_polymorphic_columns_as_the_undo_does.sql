@@ -16,6 +16,7 @@ INSERT INTO notes VALUES (1, 1, 'App\User'), (2, 1, 'App\Models\Team'), (3, 1, '
 CREATE VIEW test.asked AS SELECT * FROM status() WHERE check_name = 'personal_data' AND detail ~ 'ignores';
 
 SELECT declare_rows(t, c, 'own') FROM (VALUES ('actions', 'target_id'), ('flags', 'target_id'), ('stars', 'item_id'), ('notes', 'owner_id')) AS keys (t, c);
+SELECT declare_rows('django_content_type', 'stars.kind_id', 'no');
 SELECT test.equal(count(*), 0, 'warnings with the conditions') FROM test.asked;
 SELECT test.equal(string_agg(substr(table_name, 8) || (data ->> 'id'), ' ' ORDER BY table_name, data ->> 'id'), 'actions1 flags1 notes1 notes3 stars1 users1')
 FROM export_person_of('users', '1');

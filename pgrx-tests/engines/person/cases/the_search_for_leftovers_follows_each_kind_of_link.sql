@@ -59,6 +59,7 @@ SELECT settle_leftovers('unlinked', 'erase_departed');
 
 -- Retention records only the key of an older row.
 CREATE TABLE visits (id int PRIMARY KEY, user_id int REFERENCES users, day date);
+SELECT declare_rows('visits', 'user_id', 'own');
 INSERT INTO visits VALUES (1, 20, '2000-01-01');
 SELECT audit_tables(), create_retention_policy('visits', 'day', '1 day', 'delete');
 CALL apply_retention();
@@ -66,6 +67,7 @@ SELECT test.equal(test.leftovers(), ''), test.equal(count(*), 0) FROM visits;
 
 -- An entry without a person counts as soon as no row has the columns of its former key.
 CREATE TABLE notes (id int PRIMARY KEY, user_id int REFERENCES users, body text);
+SELECT declare_rows('notes', 'user_id', 'own');
 INSERT INTO notes VALUES (7, 20);
 SELECT audit_tables();
 UPDATE notes SET body = 'edited';

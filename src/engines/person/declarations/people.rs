@@ -52,6 +52,8 @@ pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
             for key in keys {
                 plain::store(&key.table, &key.column.name);
             }
+        } else if let Some(old) = old.as_ref().filter(|old| old.key != people.key) {
+            plain::move_own_row(&target, &old.key, &people.key);
         }
     });
 

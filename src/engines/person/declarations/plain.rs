@@ -61,6 +61,18 @@ pub fn store(table: &Table, key: &str) {
     store::write(table.oid, &entry);
 }
 
+/// Moves the answer for the people's own row to their new primary key. The answer has no key if the
+/// migration has dropped the `former` column.
+pub fn move_own_row(people: &Table, former: &str, key: &str) {
+    let is_former = |entry: &Entry| entry.is_plain && [former, ""].contains(&entry.key().as_str());
+    if let Some(entry) = map::declarations(people.oid).into_iter().find(is_former) {
+        if map::declared(people.oid, key).is_none() {
+            store(people, key);
+        }
+        store::remove(people.oid, &entry);
+    }
+}
+
 pub fn remove_from_table(table: Oid) {
     for entry in map::declarations(table).iter().filter(|one| one.is_plain) {
         map::lock_for_removal(table, &entry.key());

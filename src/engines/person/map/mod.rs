@@ -28,7 +28,7 @@ use crate::attachment::{argument, check, module_script, store, trigger};
 use crate::error::{self, person as errors};
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{self};
-use crate::pg::context::with_standard_sql;
+use crate::pg::context::{with_settings, with_standard_sql};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 use pgrx::{PgRelation, pg_sys};
@@ -113,9 +113,13 @@ fn read_links(undeclared: Option<&ColumnRef>) -> Vec<Link> {
     };
 
     with_standard_sql(|| {
-        let entries = as_modules_owner(read).into_iter().flatten();
+        // A plan that is cached while `pg_trigger` is small would scan it for each declaration.
+        let by_index = [(c"enable_seqscan", c"off"), (c"jit", c"off")];
+        let entries = as_modules_owner(|| with_settings(&by_index, read));
         let keys = ForeignKeys::read();
         let (plain, mut links): (Vec<_>, Vec<_>) = entries
+            .into_iter()
+            .flatten()
             .map(|(table, entry)| Link::new(table, entry, &keys))
             .filter(|link| Some(&link.column) != undeclared)
             .partition(|link| link.entry.is_plain);
