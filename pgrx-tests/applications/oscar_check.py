@@ -13,7 +13,7 @@ from django_community_core import acting, erase_person, export_person, revert_ch
 from oscar.test import factories
 from report import Report, sql
 
-MOST_LINES = 40
+MOST_LINES = 20
 QUESTIONS = "SELECT check_name, detail FROM community_core.status() WHERE level <> 'ok'"
 
 

@@ -9,7 +9,7 @@ CREATE TABLE lines (id int PRIMARY KEY, order_id int, day date, FOREIGN KEY (ord
 CREATE TABLE labels (id int PRIMARY KEY, code text REFERENCES orders (code) ON DELETE CASCADE);
 CREATE TABLE flags (id int PRIMARY KEY, owner_type text, owner_id text);
 CREATE TABLE reused (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE CASCADE ON UPDATE CASCADE);
-CREATE TABLE unlinked (id int PRIMARY KEY, user_id int CONSTRAINT link REFERENCES users);
+CREATE TABLE unlinked (id int PRIMARY KEY, user_id int NOT NULL CONSTRAINT link REFERENCES users);
 CREATE TABLE permanent (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE CASCADE ON UPDATE CASCADE);
 SELECT audit_tables();
 SELECT declare_people('users');
@@ -59,6 +59,7 @@ SELECT settle_leftovers('unlinked', 'erase_departed');
 
 -- Retention records only the key of an older row.
 CREATE TABLE visits (id int PRIMARY KEY, user_id int REFERENCES users, day date);
+SELECT declare_rows('visits', 'user_id', 'own');
 INSERT INTO visits VALUES (1, 20, '2000-01-01');
 SELECT audit_tables(), create_retention_policy('visits', 'day', '1 day', 'delete');
 CALL apply_retention();
@@ -66,6 +67,7 @@ SELECT test.equal(test.leftovers(), ''), test.equal(count(*), 0) FROM visits;
 
 -- An entry without a person counts as soon as no row has the columns of its former key.
 CREATE TABLE notes (id int PRIMARY KEY, user_id int REFERENCES users, body text);
+SELECT declare_rows('notes', 'user_id', 'own');
 INSERT INTO notes VALUES (7, 20);
 SELECT audit_tables();
 UPDATE notes SET body = 'edited';
