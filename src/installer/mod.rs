@@ -96,7 +96,7 @@ fn install_module(
     migration::require_updated_extension();
     if is_due {
         as_state_owner(|| releases::v0_12_0::check_consents(schema));
-        migration::migrate_engines();
+        releases::engines::migrate();
     }
 
     install::install(module, schema, part);

@@ -11,6 +11,7 @@
 //! function* that only this module has, such as the forum's `keep_goal_metrics`.
 
 use super::recognition;
+use super::releases::v0_14_0;
 use crate::engines;
 use crate::pg::catalog::{self};
 use crate::pg::owner_rights::as_owner;
@@ -56,7 +57,7 @@ fn after_create(call: pg_sys::FunctionCallInfo) {
             user,
             engines::benchmark::setup::views::secure_restored_source,
         );
-        as_owner(user, engines::benchmark::brackets::misread::empty_restored);
+        as_owner(user, v0_14_0::empty_restored_view);
     }
     if !Snapshot::Latest.run(|| query::is_true(HAS_DEFAULTS, &[])) {
         return;

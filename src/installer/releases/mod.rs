@@ -4,11 +4,15 @@
 //!
 //! A trigger runs before any of these steps, so it must accept the old data by itself.
 
+pub mod engines;
 pub mod v0_12_0;
 mod v0_13_0;
+pub mod v0_14_0;
+mod v0_15_0;
 pub mod v0_3_0;
 pub mod v0_4_0;
 pub mod v0_5_0;
+mod v0_6_0;
 pub mod v0_9_0;
 
 use crate::state;

@@ -14,9 +14,6 @@
 //! tables of `current_user` that still have the earlier format.
 
 use super::catch_up;
-use crate::engines::benchmark::brackets::misread;
-use crate::engines::benchmark::changes::missed_withdrawals;
-use crate::engines::benchmark::setup::views;
 use crate::installer::compare::describe::{FactKey, SchemaDescription, describe};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::statements::callable;
@@ -33,36 +30,22 @@ use crate::state::module_run::{ModuleRun, RunKind, has_migration_failed};
 use crate::{error, sql_files};
 use pgrx::pg_sys::{LOCKMODE, Oid};
 
-/// Runs the features' steps on all tables whose owner's privileges the current user has, if that
-/// owner has been granted the use of the extension.
-pub fn migrate_engines() {
-    // Record each audit log's column names and types in its hash chain. A step would run as the
-    // log's owner, who may lack EXECUTE on this newer function, so call it as the current user.
-    let may_seal = "SELECT has_function_privilege(to_regprocedure('community_core.seal_audit_shape(regclass)'), 'EXECUTE')";
-    if query::is_true(may_seal, &[]) {
-        query::execute_ddl("SELECT community_core.seal_audit_shape()");
-    }
-
-    run_steps_of_engines();
-    missed_withdrawals::apply();
-}
-
 /// Returns this session's relation locks of SHARE UPDATE EXCLUSIVE or stronger, with each mode as
 /// its `LOCKMODE` number.
 const HELD_LOCKS: &str = "
 SELECT l.relation, array_position('{ShareUpdateExclusiveLock, ShareLock, ShareRowExclusiveLock, ExclusiveLock, AccessExclusiveLock}', l.mode) + 3
 FROM pg_locks l WHERE l.pid = pg_backend_pid() AND l.locktype = 'relation' AND l.mode !~ '^(AccessShare|Row)'";
 
-/// Finds the locks of the features' steps by running them and rolling back, because each step
+/// Finds the locks of the features' `steps` by running them and rolling back, because each step
 /// selects its own tables. A short `lock_timeout` ends an attempt long before a deadlock would be
 /// detected. If ten attempts fail, this returns no locks, and the steps later acquire their own.
-pub fn locks_of_engines() -> Vec<(Oid, LOCKMODE)> {
+pub fn locks_of(steps: fn()) -> Vec<(Oid, LOCKMODE)> {
     let briefly = [(c"lock_timeout", "50ms"), (c"client_min_messages", "error")];
     let held = || query::rows(HELD_LOCKS, &[], |row| (row.required(1), row.required(2)));
     let held_before: Vec<(Oid, LOCKMODE)> = held();
 
     let find = || {
-        with_settings(&briefly, run_steps_of_engines);
+        with_settings(&briefly, steps);
         held()
     };
     let found = (0..10).find_map(|_| attempt(|| run_and_roll_back(find)).ok());
@@ -74,14 +57,12 @@ pub fn locks_of_engines() -> Vec<(Oid, LOCKMODE)> {
     locks
 }
 
-fn run_steps_of_engines() {
+pub fn run_steps_of_engines() {
     for step in steps("extension/migrations", "0") {
         for owner in engine_owners() {
             as_owner(owner, || run_step(&step));
         }
     }
-    as_owner(catalog::current_user(), views::secure_all_sources);
-    as_owner(catalog::current_user(), misread::empty_all);
 }
 
 /// Returns the version of the extension if it is older than this library.

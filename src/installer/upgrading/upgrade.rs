@@ -165,7 +165,7 @@ fn all_locks(upgrades: &[Upgrade], of_engines: &[(Oid, LOCKMODE)]) -> Vec<(Oid, 
 /// their migration steps, and for the triggers that this release adds or rewrites.
 fn engine_locks(is_before_0_5_0: bool) -> Vec<(Oid, LOCKMODE)> {
     let mut locks = later_trigger_locks(&engines::all());
-    locks.extend(migration::locks_of_engines());
+    locks.extend(releases::engines::locks());
     if is_before_0_5_0 {
         locks.extend(secrets::locks(&engines::all()));
     }
@@ -264,7 +264,7 @@ pub fn upgrade(on_error: OnError) -> Vec<UpgradeRow> {
     budget.lock(&all_locks(&upgrades, &of_engines));
 
     budget.within(|| {
-        migration::migrate_engines();
+        releases::engines::migrate();
         as_state_owner(|| {
             for upgrade in upgrades {
                 let schema = upgrade.schema.clone();

@@ -12,13 +12,14 @@ use super::arithmetic::margin;
 use super::brackets;
 use super::objects::name::BenchmarkName;
 use super::objects::{layout, triggers};
-use super::reading::read::{self, PublishedBenchmark};
+use super::reading::read::{self, HiddenReason, PublishedBenchmark};
 use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::fix::Fix;
 use crate::attachment::guard;
 use crate::error;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::query;
+use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::{JsonB, PgLogLevel};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -84,10 +85,47 @@ pub fn compare(name: &BenchmarkName, basis: TruthSource) -> Vec<GroupAccuracy> {
 /// `benchmark_table()`. The messages use the name `shown`, which differs from `name` for a dry
 /// run's temporary benchmark.
 pub fn warn(name: &BenchmarkName, shown: &BenchmarkName) {
-    if brackets::option::value(name).is_none() {
-        for flaw in PublishedBenchmark::open(name, |own| flaws::find(&own, &shown.view())) {
-            flaw.report(PgLogLevel::WARNING);
+    let find = |own: PublishedBenchmark| match own.brackets() {
+        Some(brackets) if brackets.failure().is_some() => Vec::new(),
+        Some(_) => Vec::from_iter(unfit_edges(&own, &shown.view())),
+        None => flaws::find(&own, &shown.view()),
+    };
+    for flaw in PublishedBenchmark::open(name, find) {
+        flaw.report(PgLogLevel::WARNING);
+    }
+}
+
+/// Returns a warning with the remedy if the edges hide most of the averages and medians.
+fn unfit_edges(benchmark: &PublishedBenchmark, view: &str) -> Option<ErrorReport> {
+    let mut shown = 0;
+    let mut beyond = 0;
+    let mut too_wide = 0;
+    for (_, statistics) in benchmark.all_statistics() {
+        match statistics {
+            Ok(group) => {
+                let numbers = group.values[..2].iter().flatten().count();
+                shown += numbers;
+                if group
+                    .brackets
+                    .is_some_and(|one| one.has_people_beyond_edges())
+                {
+                    beyond += 2 - numbers;
+                } else {
+                    too_wide += 2 - numbers;
+                }
+            }
+            Err(HiddenReason::BeyondEdges) => beyond += 2,
+            Err(HiddenReason::WideBrackets) => too_wide += 2,
+            Err(_) => (),
         }
+    }
+
+    if beyond + too_wide <= shown {
+        None
+    } else if beyond > too_wide {
+        Some(error::brackets::mostly_beyond_edges(view))
+    } else {
+        Some(error::brackets::mostly_too_wide(view))
     }
 }
 
@@ -117,7 +155,13 @@ pub fn findings() -> Vec<Finding> {
 fn finding(benchmark: &PublishedBenchmark) -> Option<Finding> {
     let (view, _, category, _, refreshed_at) = read::listed(&benchmark.name)?;
     let (severity, flaws) = match benchmark.brackets() {
-        Some(brackets) => (Severity::Error, Vec::from_iter(brackets.failure())),
+        Some(brackets) => match brackets.failure() {
+            Some(failure) => (Severity::Error, vec![failure]),
+            None => (
+                Severity::Warn,
+                Vec::from_iter(unfit_edges(benchmark, &view)),
+            ),
+        },
         None => (Severity::Warn, flaws::find(benchmark, &view)),
     };
     if !flaws.is_empty() {

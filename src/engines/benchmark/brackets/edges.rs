@@ -1,97 +1,82 @@
-//! Checks the argument `edges` of `create_bracket_view()`, and a benchmark's option `brackets`. The
-//! edges `{0,40,60,100}` form three *brackets*. Each includes its lower edge, and the last one also
-//! its upper edge.
+//! Checks the argument `edges` and the option `brackets`, and defines the default edges. The edges
+//! `{0,40,60,100}` form three *brackets*. Each includes its lower edge, and the last one also its
+//! upper edge. Two more brackets, which have no end, contain the values beyond the edges.
 
+use crate::engines::benchmark::arithmetic::brackets::{Bar, magnitude, round_to_power};
+use crate::engines::benchmark::arithmetic::statistics::WIDEST_RANGE;
 use crate::error::{self, benchmark as errors};
 use crate::pg::query;
-use pgrx::datum::DatumWithOid;
 use pgrx::{AnyNumeric, Array};
 
-/// Stands for the edges of [`default_edges`] where an array literal is expected.
+/// The option's value for the default edges. Where edges are expected, it stands for
+/// [`for_whole_numbers`].
 pub const DEFAULT: &str = "on";
 
+/// Stands for the edges of [`for_fractions`].
+pub const FRACTIONS: &str = "fractions";
+
 /// The most edges that an owner may choose.
-const MOST_EDGES: i32 = 21;
+const MOST_EDGES: usize = 21;
 
-/// Describes the edges $1, or returns no row if they are invalid or more than $3. $2 is true for an
-/// integer column.
-const DESCRIBE: &str = "
-WITH edge AS (
-    SELECT n, edge, trim_scale(CASE WHEN NOT $2 THEN edge WHEN n < cardinality($1) THEN ceil(edge) - 0.5
-                                    ELSE floor(edge) + 0.5 END) AS bound
-    FROM unnest($1) WITH ORDINALITY AS given (edge, n)
-    WHERE cardinality($1) BETWEEN 3 AND $3
-      AND $1 = ARRAY(SELECT DISTINCT edge FROM unnest($1) AS edge WHERE abs(edge) <= 1e30 ORDER BY edge))
-SELECT $1::float8[], format('%L::numeric[]', $1[2:cardinality($1) - 1]), format('%s AND %s', min(low.edge), max(high.edge)),
-       format('%L::numeric[]', ARRAY(SELECT bound FROM edge ORDER BY n)),
-       (1 - floor(log(min(high.bound - low.bound)))::integer)::text,
-       count(*) >= 5 AND min(high.edge - low.edge) = max(high.edge - low.edge)
-FROM edge AS low JOIN edge AS high ON high.n = low.n + 1
-HAVING count(*) > 0 AND (NOT $2 OR min(high.bound - low.bound) >= 3)";
+/// The upper edge of the bracket for zero. A benchmark rounds its values to 40 decimal places.
+const ABOVE_ZERO: f64 = 1e-40;
 
-/// The widths of the default brackets differ so much that each group is rounded by its own.
-const SCALE_OF_GROUP: &str = "1 - floor(log(sum(people * (high - low)) / sum(people)))::integer";
-
-/// Valid edges, as numbers and as SQL for the view's query.
 pub struct Edges {
     pub all: Vec<f64>,
-    /// An array of all edges but the first and the last, for `width_bucket`.
-    pub inner: String,
-    /// The first and the last edge, as `0 AND 100`.
-    pub outer: String,
-    /// An array of the limits between which a bracket's values are assumed to be spread. These are
-    /// the edges, except that the integers from 40 to 59 cover 39.5 to 59.5.
-    pub bounds: String,
-    /// The decimal places to which the statistics are rounded, chosen so that the width of the
-    /// narrowest bracket has two significant digits: 0 for a width of 20, and -3 for 10,000.
-    pub scale: String,
-    /// There are at least five brackets, all of the same width. They are taken to divide a scale,
-    /// on which an average near 0 is as accurate as any other.
-    pub is_even: bool,
-    /// The largest share of a shown group that may be beyond the edges. It is 0 for the default
-    /// edges, because one value beyond them would make the average wrong by any factor.
-    pub share_beyond: &'static str,
+    /// The limits between which a bracket's values are assumed to be spread. These are the edges,
+    /// except that the integers from 40 to 59 cover 39.5 to 59.5, and that zero is exact.
+    pub bounds: Vec<f64>,
+    is_integer: bool,
 }
 
 impl Edges {
-    /// Raises 22023 for invalid edges. A bracket of one or two integers would reveal exact values.
-    pub fn check(edges: Option<Array<AnyNumeric>>, is_integer: bool) -> Edges {
-        let described = match edges {
-            Some(edges) => Edges::describe(edges.into(), is_integer, MOST_EDGES),
-            None => Edges::parse(DEFAULT, is_integer),
-        };
-        described.unwrap_or_else(|| error::raise(errors::bad_edges()))
-    }
-
-    /// Returns `None` for invalid edges. Raises an error if `literal` is neither an array of
-    /// numbers nor [`DEFAULT`].
+    /// Returns `None` for invalid edges. `literal` is an array literal, [`DEFAULT`] or
+    /// [`FRACTIONS`]. A bracket of one or two integers is invalid, because it would reveal exact
+    /// values.
     pub fn parse(literal: &str, is_integer: bool) -> Option<Edges> {
-        let cast = |literal: &str| -> Option<Vec<Option<AnyNumeric>>> {
-            query::value("SELECT $1::numeric[]", &[literal.into()])
+        let all = match literal {
+            DEFAULT => for_whole_numbers(),
+            FRACTIONS => for_fractions(),
+            _ => numbers(literal).filter(|all| (3..=MOST_EDGES).contains(&all.len()))?,
         };
-        if literal != DEFAULT {
-            return Edges::describe(cast(literal)?.into(), is_integer, MOST_EDGES);
-        }
-        let edges = Edges::describe(cast(&default_edges())?.into(), is_integer, i32::MAX)?;
-        Some(Edges {
-            scale: SCALE_OF_GROUP.to_owned(),
-            share_beyond: "0",
-            ..edges
+
+        let bound = |(index, &edge): (usize, &f64)| match is_integer {
+            true if index + 1 == all.len() => edge.floor() + 0.5,
+            true => edge.ceil() - 0.5,
+            false if edge == ABOVE_ZERO => 0.0,
+            false => edge,
+        };
+        let bounds: Vec<f64> = all.iter().enumerate().map(bound).collect();
+        let is_valid = all.is_sorted_by(|low, high| low < high)
+            && all.iter().all(|edge| edge.abs() <= WIDEST_RANGE.1)
+            && (!is_integer || bounds.is_sorted_by(|low, high| high - low >= 3.0));
+        is_valid.then_some(Edges {
+            all,
+            bounds,
+            is_integer,
         })
     }
 
-    fn describe(edges: DatumWithOid, is_integer: bool, most: i32) -> Option<Edges> {
-        let arguments = [edges, is_integer.into(), most.into()];
-        let mut found = query::rows(DESCRIBE, &arguments, |row| Edges {
-            all: row.numbers(1),
-            inner: row.value(2),
-            outer: row.value(3),
-            bounds: row.value(4),
-            scale: row.value(5),
-            is_even: row.value(6),
-            share_beyond: "0.1",
-        });
-        found.pop()
+    /// Returns the number of a value's bracket, which is 0 below the first edge.
+    pub fn bracket(&self, value: f64) -> usize {
+        let last = self.all.len() - 1;
+        if value > self.all[last] {
+            return last + 1;
+        }
+        self.all[..last].partition_point(|edge| *edge <= value)
+    }
+
+    /// Returns the limit between two bars of a histogram, which belongs to the upper one.
+    pub fn between(&self, lower: &Bar, upper: &Bar) -> f64 {
+        let edge = self.all[lower.last];
+        if self.is_integer {
+            self.bounds[lower.last] + 0.5
+        } else if edge == ABOVE_ZERO && upper.first > lower.last + 1 {
+            // The next edge separates the same people, and has fewer digits.
+            self.all[lower.last + 1]
+        } else {
+            edge
+        }
     }
 
     /// Checks whether one of these edges lies within a bracket of the `published` edges, which may
@@ -105,20 +90,58 @@ impl Edges {
     }
 }
 
-/// Returns the edges for amounts of any size, as an array literal. The brackets contain three
-/// integers each from 0 to 14, and then grow by a factor of 1.26 up to 1e18. No edge is a round
-/// number, where values would crowd. The edges below -0.5 mirror those above it.
-fn default_edges() -> String {
+/// Converts the argument `edges` to an array literal. Raises 22023 if they are invalid.
+pub fn of_argument(edges: Array<AnyNumeric>) -> String {
+    let print = "SELECT $1::text WHERE cardinality($1) <= $2";
+    let literal = query::value::<String>(print, &[edges.into(), (MOST_EDGES as i32).into()]);
+    let valid = literal.filter(|literal| Edges::parse(literal, false).is_some());
+    valid.unwrap_or_else(|| error::raise(errors::bad_edges()))
+}
+
+/// Reads an array literal such as `{0,40.5}`.
+fn numbers(literal: &str) -> Option<Vec<f64>> {
+    let list = literal.strip_prefix('{')?.strip_suffix('}')?;
+    list.split(',').map(|one| one.parse().ok()).collect()
+}
+
+pub fn literal(numbers: &[f64]) -> String {
+    let texts: Vec<_> = numbers.iter().map(f64::to_string).collect();
+    format!("{{{}}}", texts.join(","))
+}
+
+/// Divides a range into nine brackets. Tenths would put the edges on round scores, which many
+/// people have, and which would then all count half a bracket too high.
+pub fn ninths(minimum: f64, maximum: f64) -> String {
+    let width = maximum - minimum;
+    let edge = |n| round_to_power(minimum + width * f64::from(n) / 9.0, magnitude(width) - 6);
+    let inner = (1..9).map(edge);
+    let all: Vec<_> = std::iter::once(minimum)
+        .chain(inner)
+        .chain([maximum])
+        .collect();
+    literal(&all)
+}
+
+/// Returns 10^(i/10 + 0.05) from i = `first` up to about 1e18. Each is 1.26 times the previous one,
+/// and none is a round number, where values would crowd.
+fn growing(first: i32) -> impl Iterator<Item = f64> {
     // Keep nine digits, so that the edges do not depend on the platform's `powf`.
     let power = |tenths: i32| format!("{:.8e}", 10f64.powf(f64::from(tenths) / 10.0 + 0.05));
-    let powers = (12..=180).filter_map(|tenths| power(tenths).parse().ok());
-    let above: Vec<f64> = [2.5, 5.5, 8.5, 11.5, 14.5]
-        .into_iter()
-        .chain(powers)
-        .collect();
+    (first..=180).filter_map(move |tenths| power(tenths).parse().ok())
+}
 
+/// The brackets contain three integers each from 0 to 14, and then grow. The edges below -0.5 mirror
+/// those above it.
+fn for_whole_numbers() -> Vec<f64> {
+    let small = [2.5, 5.5, 8.5, 11.5, 14.5];
+    let above: Vec<f64> = small.into_iter().chain(growing(12)).collect();
     let below = above.iter().rev().map(|edge| -1.0 - edge);
-    let all = below.chain([-0.5]).chain(above.iter().copied());
-    let all: Vec<_> = all.map(|edge| edge.to_string()).collect();
-    format!("{{{}}}", all.join(","))
+    below.chain([-0.5]).chain(above.iter().copied()).collect()
+}
+
+/// The brackets grow from just below 0.000001 in both directions, and zero has one of its own.
+fn for_fractions() -> Vec<f64> {
+    let above: Vec<f64> = growing(-61).collect();
+    let below = above.iter().rev().map(|edge| -edge);
+    (below.chain([0.0, ABOVE_ZERO]).chain(above.iter().copied())).collect()
 }

@@ -20,6 +20,24 @@ FROM caller WHERE $1 IS NULL
 const IS_MARKED: &str = "
 SELECT strpos(ev_action::text, ':ctename community_core_brackets ') > 0 FROM pg_rewrite WHERE ev_class = $1";
 
+const HAS_LIMIT: &str =
+    "SELECT strpos(ev_action::text, ':limitCount {') > 0 FROM pg_rewrite WHERE ev_class = $1";
+
+const USES_RUST: &str = "
+SELECT true FROM pg_rewrite r JOIN pg_depend d ON (d.classid, d.objid) = (r.tableoid, r.oid)
+JOIN pg_proc f ON (f.tableoid, f.oid) = (refclassid, refobjid)
+WHERE ev_class = $1 AND proname = 'bracket_statistics' AND pronamespace = 'community_core'::regnamespace";
+
+/// Checks whether an update has added `LIMIT 0`, because the view's consent had changed its meaning.
+pub fn is_emptied(view: Oid) -> bool {
+    Snapshot::Latest.run(|| query::is_true(HAS_LIMIT, &[view.into()]))
+}
+
+/// Checks whether a release before 0.15.0 has created the view, which then contains its arithmetic.
+pub fn has_former_arithmetic(view: Oid) -> bool {
+    !Snapshot::Latest.run(|| query::is_true(USES_RUST, &[view.into()]))
+}
+
 pub fn is_bracket_view(relation: Oid) -> bool {
     lookup::is_view(relation)
         && Snapshot::Latest.run(|| query::is_true(IS_MARKED, &[relation.into()]))

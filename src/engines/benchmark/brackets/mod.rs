@@ -1,23 +1,21 @@
-//! `create_bracket_view()` creates one plain view of group statistics for a small site. They depend
-//! only on each person's *bracket*, such as a salary from 40,000 to 50,000. A reader who compares
-//! them can learn that bracket, but nothing more exact. There are no triggers and no stored values.
+//! Statistics that depend only on each person's *bracket*, such as a salary from 40,000 to 50,000. A
+//! reader who compares them can learn that bracket, but nothing more exact. [`edges`] defines the
+//! brackets, and `arithmetic::brackets` turns their counts into statistics.
 //!
-//! `calls::bracket_view` checks the arguments, with the help of [`edges`], and fills in
-//! `view.sql`. [`existing`] finds the views again, and [`consent`] lets an undo check their
-//! consents. [`rules`] and [`migrations`] keep a view from reading a table or column that a
-//! migration has replaced, and [`misread`] empties one whose stored consent is wrong.
+//! A benchmark with the [`option`] `brackets` publishes them instead of blocks. A refresh updates
+//! the [`stored`] counts, and [`source`] corrects them at each read for the people who have changed
+//! since. [`unread`] spares a new benchmark the cooldown of the switch.
 //!
-//! A benchmark with the [`option`] `brackets` publishes the same statistics instead of blocks.
-//! [`source`] computes them at each read, and [`unread`] spares a new benchmark the cooldown of the
-//! switch. Both kinds share the SQL of [`statistics_query`].
+//! `create_bracket_view()` creates one plain view instead, without triggers or stored values.
+//! [`existing`] finds such views again, and [`consent`] lets an undo check their consents. [`rules`]
+//! and [`migrations`] keep a view from reading a table or column that a migration has replaced.
 
 pub mod consent;
 pub mod edges;
 pub mod existing;
 pub mod migrations;
-pub mod misread;
 pub mod option;
 pub mod rules;
 pub mod source;
-pub mod statistics_query;
+pub mod stored;
 pub mod unread;

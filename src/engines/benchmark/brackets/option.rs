@@ -6,13 +6,16 @@ use super::unread;
 use crate::attachment::options;
 use crate::engines::benchmark::changes::cooldown;
 use crate::engines::benchmark::objects::name::{BenchmarkName, SOURCE};
+use crate::engines::benchmark::objects::options::period;
 use crate::engines::benchmark::objects::person_id::IdType;
 use crate::engines::benchmark::objects::range;
 use crate::error::{self, brackets as errors};
+use crate::pg::catalog::{self, column_value};
+use crate::pg::query;
 use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked};
 use crate::pg::trees::projection;
-use crate::pg::{catalog, query};
 use pgrx::PgLogLevel;
+use pgrx::pg_sys::{NUMERICOID, Oid, VARHDRSZ};
 
 pub const NAME: &str = "brackets";
 
@@ -26,7 +29,13 @@ const OFF: &str = "off";
 /// remove the top bracket, and then to add narrower ones in its place.
 const PUBLISHED: &str = "published_edges";
 
-/// The tenths of a smaller range would contain fewer than three integers.
+/// Another option on the view and on `<name>_benchmark`, which keeps `on` from changing its meaning,
+/// because two sets of edges reveal more than one. It has the default edges for the type that the
+/// values had when the option was set. A benchmark without it got `on` before release 0.15.0, when a
+/// range had tenths, and all types had the edges for whole numbers.
+const DEFAULT_EDGES: &str = "default_edges";
+
+/// The brackets of a smaller range would contain about three integers or fewer.
 const NARROWEST_RANGE: f64 = 30.0;
 
 const TENTHS: &str = "
@@ -72,29 +81,69 @@ pub fn parse(edges: &str) -> Option<String> {
         return Some(edges::DEFAULT.to_owned());
     }
     let trimmed = "SELECT ARRAY(SELECT trim_scale(unnest($1::numeric[])))::text";
-    attempt(|| Edges::parse(edges, false)).ok()??;
-    query::value(trimmed, &[edges.into()])
+    let literal: String = attempt(|| query::value(trimmed, &[edges.into()])).ok()??;
+    Edges::parse(&literal, false).map(|_| literal)
 }
 
-/// Replaces `on` by the tenths of the benchmark's range, if it has one.
-pub fn resolve(name: &BenchmarkName, value: &str) -> String {
-    if value == edges::DEFAULT
-        && let Some((minimum, maximum)) = range::of(name)
-        && let Some(tenths) = query::value(TENTHS, &[minimum.into(), maximum.into()])
-    {
-        return tenths;
+/// Replaces `on` by the edges that it stands for in this benchmark.
+fn resolve(name: &BenchmarkName, value: &str) -> String {
+    if value != edges::DEFAULT {
+        return value.to_owned();
     }
-    value.to_owned()
+    match (range::of(name), default_edges(name)) {
+        (Some((minimum, maximum)), Some(_)) => edges::ninths(minimum, maximum),
+        (Some((minimum, maximum)), None) => {
+            query::values::<String>(TENTHS, &[minimum.into(), maximum.into()]).concat()
+        }
+        (None, chosen) => chosen.unwrap_or(edges::DEFAULT.to_owned()),
+    }
 }
 
-/// Describes the option's edges for the type that the values have in the user's source query.
-/// Returns `None` if a bracket is too narrow for integers.
-pub fn edges(name: &BenchmarkName, value: &str) -> Option<Edges> {
-    let Some(source) = name.oid(SOURCE) else {
-        error::raise(error::benchmark::no_source(&name.view()));
+/// Reads [`DEFAULT_EDGES`] from the view or the table, because a repair may have replaced either.
+pub fn default_edges(name: &BenchmarkName) -> Option<String> {
+    let mut relations = ["benchmark", ""]
+        .into_iter()
+        .filter_map(|one| name.oid(one));
+    relations.find_map(|relation| options::stored(relation, DEFAULT_EDGES))
+}
+
+pub fn store_default_edges(name: &BenchmarkName, chosen: Option<String>) {
+    for relation in ["benchmark", ""]
+        .into_iter()
+        .filter_map(|one| name.oid(one))
+    {
+        options::store_without_hook(relation, DEFAULT_EDGES, chosen.clone());
+    }
+}
+
+/// Decides what `on` means from now on. Integers, `numeric(p, 0)` and `numeric(p, 1)` get the edges
+/// for whole numbers, because narrower brackets would reveal small values exactly.
+pub fn choose_default_edges(name: &BenchmarkName) {
+    let (base_type, modifier) = value_type(name);
+    // The modifier of `numeric` has the scale in its lowest 11 bits, as a signed number.
+    let scale = ((modifier - VARHDRSZ as i32) << 21) >> 21;
+    let is_whole = IdType::of(base_type) == Some(IdType::Integer)
+        || base_type == NUMERICOID && modifier >= 0 && scale <= 1;
+    let chosen = if is_whole {
+        edges::DEFAULT
+    } else {
+        edges::FRACTIONS
     };
-    let value_type = projection::subquery_column_type(source, "value");
-    let is_integer = value_type.and_then(IdType::of) == Some(IdType::Integer);
+    store_default_edges(name, Some(chosen.to_owned()));
+}
+
+/// Returns the base type and the type modifier that the values have in the user's source query.
+fn value_type(name: &BenchmarkName) -> (Oid, i32) {
+    let source = name.oid(SOURCE);
+    match source.and_then(|source| projection::subquery_column_type(source, "value")) {
+        Some((type_oid, modifier)) => column_value::base_type(type_oid, modifier),
+        None => error::raise(error::benchmark::no_source(&name.view())),
+    }
+}
+
+/// Returns the edges of the option's `value`, or `None` if a bracket is too narrow for integers.
+pub fn edges(name: &BenchmarkName, value: &str) -> Option<Edges> {
+    let is_integer = IdType::of(value_type(name).0) == Some(IdType::Integer);
     Edges::parse(&resolve(name, value), is_integer)
 }
 
@@ -137,11 +186,7 @@ pub fn admit(name: &BenchmarkName, value: &str, former: Option<&str>) {
     let mut versions: Vec<&str> = stored.iter().flat_map(|all| all.split(';')).collect();
     if splits(&edges, versions.iter().copied()) {
         if may_have_published(name) {
-            // `drop_benchmark()` would fail while another view reads the benchmark.
-            if query::is_true(IS_READ_BY_VIEW, &[name.oid("").into()]) {
-                error::raise(errors::splits_brackets_under_view(&view));
-            }
-            error::raise(errors::splits_brackets(&view));
+            refuse_split(name);
         }
         versions.clear();
     }
@@ -153,19 +198,35 @@ pub fn admit(name: &BenchmarkName, value: &str, former: Option<&str>) {
     options::store_without_hook(table, PUBLISHED, Some(versions.join(";")));
 }
 
+pub fn refuse_split(name: &BenchmarkName) -> ! {
+    // `drop_benchmark()` would fail while another view reads the benchmark, and the option cannot
+    // be reset if there is a period.
+    if query::is_true(IS_READ_BY_VIEW, &[name.oid("").into()]) && period(name).is_none() {
+        error::raise(errors::splits_brackets_under_view(&name.view()));
+    }
+    error::raise(errors::splits_brackets(&name.view()))
+}
+
 /// Stores the `former` value of a reset option as published, unless [`admit`] has done so already.
 pub fn remember(name: &BenchmarkName, former: &str) {
     let table = name.required("benchmark");
     if options::stored(table, PUBLISHED).is_none() {
-        options::store_without_hook(table, PUBLISHED, Some(former.to_owned()));
+        options::store_without_hook(table, PUBLISHED, Some(resolve(name, former)));
     }
 }
 
-/// Checks the option against the source of a repeated create call, and reports that it is kept.
+/// Checks the option against the source of a repeated create call, which keeps it.
 pub fn keep_after_create(name: &BenchmarkName) {
     if let Some(value) = value(name) {
         admit(name, &value, Some(&value));
         store_copy(name, Some(&value));
+        store_default_edges(name, default_edges(name));
+    }
+}
+
+/// Tells the caller of a create call for blocks that the benchmark has none.
+pub fn report_if_kept(name: &BenchmarkName) {
+    if let Some(value) = value(name) {
         errors::kept(&name.view(), &value).report(PgLogLevel::NOTICE);
     }
 }

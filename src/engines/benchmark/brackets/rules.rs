@@ -5,7 +5,7 @@
 //! `shares_before` and adds a new `shares`, the view ignores all later withdrawals. So its *rule*
 //! keeps the previous names of its table and columns. The rule's partner is the view.
 
-use super::{existing, misread};
+use super::existing;
 use crate::attachment::names::is_replaced;
 use crate::attachment::stored_rules::{self, RuleKey, StoredRule};
 use crate::attachment::table::Table;
@@ -167,7 +167,7 @@ pub fn describe_losses() -> Vec<(Table, String)> {
 }
 
 fn comparison_problem(view: Oid) -> Option<String> {
-    if misread::is_emptied(view) {
+    if existing::is_emptied(view) {
         let problem = "shows no rows, because its consent had become a case-sensitive comparison";
         return Some(problem.to_owned());
     }

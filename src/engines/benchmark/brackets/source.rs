@@ -1,160 +1,184 @@
-//! Computes the statistics of a benchmark with the option `brackets` from its source, at each read.
+//! Counts the people in each bracket, for a reader of a benchmark with the option `brackets`. It
+//! starts from the [`stored`] counts, and reads the source only for the people who have changed
+//! since the last refresh. So every write shows at once.
 //!
 //! A source is any query, and its errors can quote a person's value, as a failed cast does. So no
 //! message of the source reaches the reader, and a failing source publishes nothing.
 
-use super::option;
-use super::statistics_query::{ALL_GROUPS, StatisticsQuery};
+use super::edges::Edges;
+use super::{option, stored};
+use crate::engines::benchmark::arithmetic::statistics::Histogram;
+use crate::engines::benchmark::changes::queue;
 use crate::engines::benchmark::objects::name::BenchmarkName;
-use crate::engines::benchmark::objects::{anonymous, range};
+use crate::engines::benchmark::objects::person_id::PersonId;
 use crate::engines::benchmark::over_view::failure;
-use crate::error::{self, brackets as errors};
+use crate::error::brackets as errors;
 use crate::pg::context::with_settings;
-use crate::pg::query::{self, Record, Snapshot};
+use crate::pg::limited::MemoryGrowth;
+use crate::pg::query::{self, Record, Snapshot, snapshot};
 use crate::pg::rows::array;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
-use crate::text::template::substitute;
-use pgrx::datum::Uuid;
+use pgrx::datum::{DatumWithOid, Uuid};
 use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
 
 const COOLDOWNS: &str = "SELECT person, rests_until FROM <memory> WHERE rests_until > now()";
 
-/// Returns each consenting person's latest row in each series. $1 and $2 are the keys and the ends
-/// of the cooldowns. The bracket is NULL if that row is outside the range.
-const PEOPLE: &str = "
-WITH cooldown (person, rests_until) AS (SELECT * FROM unnest($1, $2))
-SELECT <inputs> subject, dimensions, exact, CASE WHEN NOT is_outside THEN width_bucket(exact, <inner_edges>) + 1 END AS bracket, back_at,
-       CASE WHEN back_at IS NULL THEN 'included' ELSE 'in cooldown' END AS state
-FROM (SELECT DISTINCT ON (<key>) <key>, dimensions COLLATE \"C\", value::numeric AS exact, is_outside, <is_tied> AS is_tied
-      FROM <consenting> AS source ORDER BY <key>, <latest_first>) AS latest
-LEFT JOIN cooldown AS own ON own.person = <hash>,
-LATERAL (SELECT greatest(own.rests_until, (SELECT rests_until FROM cooldown WHERE person = <everybody>))) AS ending (back_at)
-WHERE NOT is_tied";
+/// Counts the rows of `latest`, and subtracts the stored brackets of the same people $1. $4 and $5
+/// are the keys and the ends of the cooldowns.
+const CHANGES: &str = ",
+cooldown (person, rests_until) AS (SELECT * FROM unnest($4, $5)),
+moved AS (
+    SELECT dimensions, greatest(own.rests_until, (SELECT rests_until FROM cooldown WHERE person = <everybody>))::date AS back_on, bucket, 1 AS change
+    FROM latest LEFT JOIN cooldown AS own ON cardinality($4) > 0 AND own.person = <hash>
+    UNION ALL SELECT dimensions, NULL, bucket, -1 FROM <people> WHERE $1 IS NOT NULL AND subject = ANY ($1))
+SELECT dimensions, back_on, array_agg(bucket), array_agg(people)
+FROM (SELECT dimensions, back_on, bucket, sum(change) AS people FROM moved GROUP BY 1, 2, 3 HAVING sum(change) <> 0) AS counted
+GROUP BY 1, 2";
 
-const DEFINITION: &str = "SELECT cardinality(dimensions) + <series>, <k> FROM <benchmark>";
+const AND_STORED: &str = "
+UNION ALL SELECT dimensions, NULL, brackets, bracket_counts FROM <groups>";
+
+const OWN_VALUES: &str = " SELECT dimensions, value FROM latest WHERE bucket < 'Infinity'";
+
+/// The estimated memory for one row of a query, including its copies in the groups.
+const BYTES_PER_ROW: usize = 4096;
+
+/// The series, if there are any, and then each dimension's value.
+type Dimensions = Vec<Option<String>>;
 
 /// The caller must have switched to the benchmark's owner.
-pub struct SourceBrackets<'a> {
-    name: &'a BenchmarkName,
-    /// The number of dimensions, including the series.
-    dimensions: usize,
+pub struct SourceBrackets {
+    name: BenchmarkName,
     /// `None` if the values have become integers, for which a bracket is too narrow.
-    query: Option<StatisticsQuery>,
-    /// The key and the end of each cooldown in `<name>_memory`.
-    cooldowns: Vec<(Uuid, TimestampWithTimeZone)>,
+    pub edges: Option<Edges>,
 }
 
-pub struct BracketGroup {
-    /// The series, if there are any, and then each dimension's value, or `None` for any value.
-    pub label: Vec<Option<String>>,
-    pub people: i64,
-    pub average: Option<f64>,
-    pub median: Option<f64>,
-    pub quartiles: [Option<f64>; 2],
-    /// Too many people have a value beyond the edges or outside the range.
-    pub is_beyond_edges: bool,
-    /// The mean half-width of the people's brackets exceeds 22 % of the average.
-    pub has_wide_brackets: bool,
+/// Counts people with equal dimension values. Several of these can have the same dimensions, and
+/// must be added up, because a correction has negative counts.
+#[derive(Default)]
+pub struct CountedPeople {
+    pub dimensions: Dimensions,
+    /// The day on which their cooldown ends, if they are in one.
+    pub back_on: Option<Date>,
+    /// The people by the number of their bracket.
+    pub brackets: Histogram,
+    pub outside_range: i64,
+    /// The people who have different values in several rows with their latest time.
+    pub tied: i64,
 }
 
-impl<'a> SourceBrackets<'a> {
-    pub fn of(name: &'a BenchmarkName, edges: &str) -> SourceBrackets<'a> {
-        let read = |row: &Record| (row.value::<i32>(1) as usize, row.value(2));
-        let Some((dimensions, k)) = name.rows(DEFINITION, &[], read).pop() else {
-            error::raise(error::benchmark::no_definition(&name.view()));
-        };
-
-        let query = option::edges(name, edges).map(|edges| {
-            let input = |index| format!("dimensions[{}] AS d{index}, ", index + 1);
-            let inputs: String = (0..dimensions).map(input).collect();
-            let parts = [
-                ("<inputs>", inputs.as_str()),
-                ("<inner_edges>", &edges.inner),
-            ];
-            let people = anonymous::exclude(name, &substitute(PEOPLE, &parts));
-            StatisticsQuery {
-                people: range::with_any_value(name, &people),
-                dimensions: (0..dimensions).map(|index| format!("d{index}")).collect(),
-                edges,
-                k,
-                band: 1,
-            }
-        });
-
-        // The option comes from the latest catalog. A reader's own snapshot can be older, and would
-        // lack the cooldowns that began when the option was set.
-        let cooldown = |row: &Record| (row.required(1), row.required(2));
-        let cooldowns = Snapshot::Latest.run(|| name.rows(COOLDOWNS, &[], cooldown));
-        SourceBrackets {
-            name,
-            dimensions,
-            query,
-            cooldowns,
-        }
+impl SourceBrackets {
+    pub fn of(name: &BenchmarkName, value: &str) -> SourceBrackets {
+        let edges = option::edges(name, value);
+        let name = name.clone();
+        SourceBrackets { name, edges }
     }
 
-    pub fn has_cooldowns(&self) -> bool {
-        !self.cooldowns.is_empty()
+    pub fn count(&self) -> Vec<CountedPeople> {
+        self.or_warn(|edges| self.read_counts(edges))
     }
 
-    /// Returns the groups of at least k people.
-    pub fn groups(&self) -> Vec<BracketGroup> {
-        let count = self.dimensions;
-        let mut groups = Vec::new();
-        self.for_each(ALL_GROUPS, |row| {
-            let number = |column| f64::try_from(row.get::<AnyNumeric>(count + column)?).ok();
-            groups.push(BracketGroup {
-                label: (1..=count).map(|column| row.text(column)).collect(),
-                people: row.value(count + 1),
-                average: number(2),
-                median: number(3),
-                quartiles: [number(4), number(5)],
-                is_beyond_edges: row.value(count + 6),
-                has_wide_brackets: row.value(count + 7),
-            });
-        });
-
-        // Each series has its own total, and there is none over all of them.
-        if self.name.has_series() {
-            groups.retain(|group| group.label[0].is_some());
-        }
-        groups
+    /// Returns a consenting person's latest value in each series, if it is within the range.
+    pub fn values_of(&self, person: &PersonId) -> Vec<(Dimensions, f64)> {
+        self.or_warn(|edges| {
+            let people = std::slice::from_ref(person);
+            let (statement, arguments) =
+                stored::after_latest(&self.name, edges, Some(people), OWN_VALUES);
+            self.rows(&statement, &arguments, |row| (row.value(1), row.value(2)))
+        })
     }
 
     /// If the source cannot be read, returns the reason why the benchmark publishes nothing.
     pub fn failure(&self) -> Option<ErrorReport> {
-        self.try_for_each(ALL_GROUPS, |_| ()).err()
+        self.quietly(|edges| self.read_counts(edges)).err()
     }
 
-    /// Runs a query in which `<people>` stands for [`PEOPLE`], and $3 for the caller's id. A failure
-    /// becomes a warning. A query about all people must aggregate them, so that it returns no row
-    /// before it has read them all.
-    pub fn for_each(&self, template: &str, read: impl FnMut(&Record)) {
-        if failure::is_hidden(self.name) {
-            return;
+    fn read_counts(&self, edges: &Edges) -> Vec<CountedPeople> {
+        // The option comes from the latest catalog. A reader's own snapshot can be older, and would
+        // lack the cooldowns that began when the option was set.
+        let name = &self.name;
+        let cooldown = |row: &Record| (row.required(1), row.required(2));
+        let cooldowns: Vec<(Uuid, TimestampWithTimeZone)> =
+            Snapshot::Latest.run(|| name.rows(COOLDOWNS, &[], cooldown));
+
+        // The queue, the stored counts and the source must be read under one snapshot.
+        let _snapshot = if snapshot::has_written() {
+            Snapshot::New.enter()
+        } else {
+            Snapshot::Active.enter()
+        };
+        let mut outdated = None;
+        if cooldowns.is_empty() {
+            outdated = stored::outdated_people(name);
         }
-        if let Err(failure) = self.try_for_each(template, read) {
+        let mut rest = CHANGES.to_owned();
+        if let Some(people) = &mut outdated {
+            people.extend(queue::buffered(name));
+            rest += AND_STORED;
+        }
+
+        let (statement, mut arguments) =
+            stored::after_latest(name, edges, outdated.as_deref(), &rest);
+        arguments.push(array::of(cooldowns.iter().map(|(person, _)| *person)));
+        arguments.push(array::of(cooldowns.iter().map(|(_, end)| *end)));
+        self.rows(&statement, &arguments, |row| {
+            CountedPeople::read(row, edges)
+        })
+    }
+
+    fn rows<T>(&self, sql: &String, with: &[DatumWithOid], read: impl Fn(&Record) -> T) -> Vec<T> {
+        let mut rows = Vec::new();
+        let mut growth = MemoryGrowth::default();
+        self.name.read_many(|| {
+            query::for_each(sql, with, |row| {
+                growth.add(BYTES_PER_ROW);
+                rows.push(read(row));
+            });
+        });
+        rows
+    }
+
+    /// Turns a failure of `read` into a warning and an empty result.
+    fn or_warn<T>(&self, read: impl FnOnce(&Edges) -> Vec<T>) -> Vec<T> {
+        if failure::is_hidden(&self.name) {
+            return Vec::new();
+        }
+        self.quietly(read).unwrap_or_else(|failure| {
             failure.report(PgLogLevel::WARNING);
-        }
+            Vec::new()
+        })
     }
 
-    fn try_for_each(&self, template: &str, read: impl FnMut(&Record)) -> Result<(), ErrorReport> {
-        let name = self.name;
-        let Some(query) = &self.query else {
+    fn quietly<T>(&self, read: impl FnOnce(&Edges) -> T) -> Result<T, ErrorReport> {
+        let name = &self.name;
+        let Some(edges) = &self.edges else {
             return Err(errors::too_narrow(&name.view()));
         };
-
-        let id_type = name.id_type();
-        let arguments = [
-            array::of(self.cooldowns.iter().map(|(person, _)| *person)),
-            array::of(self.cooldowns.iter().map(|(_, end)| *end)),
-            id_type.one(id_type.caller().as_ref()),
-        ];
-
-        let run = || name.read_many(|| query::for_each(&query.sql(template), &arguments, read));
-        let quietly = || with_settings(&[(c"client_min_messages", "error")], run);
-        attempt_unless_locked(quietly)
+        let run = || with_settings(&[(c"client_min_messages", "error")], || read(edges));
+        attempt_unless_locked(run)
             .map_err(|_| errors::failing_source(&name.view(), &name.sql("<source>")))
+    }
+}
+
+impl CountedPeople {
+    fn read(row: &Record, edges: &Edges) -> CountedPeople {
+        let mut counted = CountedPeople {
+            dimensions: row.value(1),
+            back_on: row.get(2),
+            ..CountedPeople::default()
+        };
+        let mut brackets = Vec::new();
+        for (bucket, people) in std::iter::zip(row.numbers::<f64>(3), row.numbers::<i64>(4)) {
+            if bucket.is_nan() {
+                counted.tied += people;
+            } else if bucket.is_infinite() {
+                counted.outside_range += people;
+            } else {
+                brackets.push((edges.bracket(bucket) as f64, people));
+            }
+        }
+        counted.brackets = Histogram::new(brackets);
+        counted
     }
 }

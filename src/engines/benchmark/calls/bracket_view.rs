@@ -6,17 +6,15 @@
 use super::from_table::{self, TableRequest};
 use crate::attachment::table::{Table, TableColumn};
 use crate::attachment::{check, locks::SetupLocks, side_tables};
-use crate::engines::benchmark::brackets::edges::Edges;
-use crate::engines::benchmark::brackets::statistics_query::{
-    SHOWN_GROUPS, StatisticsQuery, per_dimension,
-};
+use crate::engines::benchmark::arithmetic::brackets::BracketCounts;
+use crate::engines::benchmark::brackets::edges::{self, Edges};
 use crate::engines::benchmark::brackets::{existing, rules};
 use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::objects::{anonymous, tenant};
-use crate::engines::benchmark::setup::measure;
+use crate::engines::benchmark::setup::measure::{self, Grouping};
 use crate::engines::benchmark::setup::{admission::Admission, views};
 use crate::error::{self, benchmark as errors};
-use crate::pg::catalog::{self, lookup, quote_ident};
+use crate::pg::catalog::{self, lookup, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, sql_error_code};
@@ -24,13 +22,13 @@ use crate::text::template::substitute;
 use pgrx::pg_sys::{FLOAT4OID, FLOAT8OID, INT2OID, INT4OID, INT8OID, NUMERICOID};
 use pgrx::{AnyNumeric, Array, PgRelation, PgSqlErrorCode};
 
-const STATES: &str =
-    "SELECT state, count(*) FROM (<people>) AS person GROUP BY 1 ORDER BY 2 DESC, 1";
-
 struct BracketView {
     table: Table,
     is_integer: bool,
-    query: StatisticsQuery,
+    edges: Edges,
+    /// The query of `bracket_people.sql`.
+    people: String,
+    grouping: Grouping,
 }
 
 /// Creates or replaces the view. Returns the number of people in each state, such as `included`.
@@ -41,9 +39,11 @@ pub fn create(request: TableRequest, edges: Option<Array<AnyNumeric>>) -> Vec<(S
 
     as_owner(view.table.owner, || {
         // Read the table first, because replacing the view blocks its readers.
-        let states = query::rows(&view.query.sql(STATES), &[], |row| {
-            (row.value(1), row.value(2))
-        });
+        let people = &view.people;
+        let count = format!(
+            "SELECT state, count(*) FROM ({people}) AS person GROUP BY 1 ORDER BY 2 DESC, 1"
+        );
+        let states = query::rows(&count, &[], |row| (row.value(1), row.value(2)));
         let admission = Admission::of_bracket_view(&name);
         view.store(&name);
         admission.admit_bracket_view();
@@ -76,7 +76,11 @@ impl BracketView {
         if value.is_virtual || !(is_integer || is_fractional) {
             error::raise(errors::no_stored_number(&value.name, &value.type_name));
         }
-        let edges = Edges::check(edges, is_integer);
+        let edges = edges.map_or(edges::DEFAULT.to_owned(), edges::of_argument);
+        let Some(edges) = Edges::parse(&edges, is_integer) else {
+            error::raise(errors::bad_edges());
+        };
+        let last = edges.all.len() - 1;
 
         let consent = from_table::resolve_in_row("consent", request.consent, &relation)
             .inspect(|consent| measure::require_boolean_consent(consent.type_oid))
@@ -98,23 +102,46 @@ impl BracketView {
             ("<value>", &format!("t.{}", quote_ident(&value.name))),
             ("<consent>", &consent.sql),
             ("<is_anonymous>", &is_anonymous),
-            ("<inner_edges>", &edges.inner),
-            ("<outer_edges>", &edges.outer),
+            (
+                "<inner_edges>",
+                &quote_literal(&edges::literal(&edges.all[1..last])),
+            ),
+            ("<lowest>", &edges.all[0].to_string()),
+            ("<highest>", &edges.all[last].to_string()),
+            ("<above>", &(last + 1).to_string()),
             ("<table>", &table.name.to_string()),
         ];
         let people = substitute(include_str!("bracket_people.sql"), &parts);
-        let query = StatisticsQuery {
-            people,
-            dimensions: grouping.dimensions,
-            edges,
-            k: grouping.k.into(),
-            band: grouping.k.into(),
-        };
         BracketView {
             table,
             is_integer,
-            query,
+            edges,
+            people,
+            grouping,
         }
+    }
+
+    fn query(&self) -> String {
+        let each = |text| per_dimension(&self.grouping.dimensions, text);
+        let mut cube = String::new();
+        if !self.grouping.dimensions.is_empty() {
+            // NULL marks a total, so people with NULL in a dimension form no group of their own.
+            let is_known = each("(grouping(<key>) = 1 OR num_nulls(<key>) = 0)").join(" AND ");
+            cube = format!(", CUBE ({}) HAVING {is_known}", each("<key>").join(", "));
+        }
+
+        let parts = [
+            ("<people>", self.people.as_str()),
+            ("<keys>", &each("<key>, ").concat()),
+            ("<outputs>", &each("<key> AS <column>, ").concat()),
+            ("<cube>", &cube),
+            (
+                "<bounds>",
+                &quote_literal(&edges::literal(&self.edges.bounds)),
+            ),
+            ("<k>", &self.grouping.k.to_string()),
+        ];
+        substitute(include_str!("bracket_view.sql"), &parts)
     }
 
     /// Qualifies the name, and raises an error if it is taken by another relation, owner or tenant.
@@ -154,7 +181,7 @@ impl BracketView {
             .acquire();
         let former = name.oid("").and_then(views::view_text);
 
-        let query = self.query.sql(SHOWN_GROUPS);
+        let query = self.query();
         let view = name.view();
         let statement = format!("CREATE OR REPLACE VIEW {view} WITH (security_barrier) AS {query}");
         if let Err(failure) = attempt(|| query::execute_ddl(&statement)) {
@@ -196,8 +223,33 @@ impl BracketView {
         let overhang = if self.is_integer { 0.5 } else { 0.0 };
         let mut published = numbers(inner);
         published.extend([lowest + overhang, highest - overhang]);
-        self.query.edges.split(&published)
+        self.edges.split(&published)
     }
+}
+
+/// Returns the average and the median of a group of the view. `numbers` lists its brackets in any
+/// order, and `people` their counts.
+pub fn statistics(bounds: &[f64], numbers: &[i32], people: &[i64]) -> Vec<Option<AnyNumeric>> {
+    let numbers = numbers.iter().map(|number| *number as usize);
+    let mut counts: Vec<_> = numbers.zip(people.iter().copied()).collect();
+    counts.sort_unstable();
+    let counts = BracketCounts::new(bounds, counts.into_iter());
+    let [average, median, ..] = counts.map_or([None; 4], |counts| counts.statistics(false));
+    let numeric = |value: Option<f64>| AnyNumeric::try_from(value?).ok();
+    vec![numeric(average), numeric(median)]
+}
+
+/// Fills `template` for each dimension, with its name as `<column>`, and `d0` to `d3` as `<key>`.
+/// Those names cannot collide with our own columns.
+fn per_dimension(dimensions: &[String], template: &str) -> Vec<String> {
+    let fill = |(index, name): (usize, &String)| {
+        let key = format!("d{index}");
+        substitute(
+            template,
+            &[("<key>", &key), ("<column>", &quote_ident(name))],
+        )
+    };
+    dimensions.iter().enumerate().map(fill).collect()
 }
 
 /// Finds a column by its exact name, or by a spelling of SQL such as `"baseSalary"` or `SALARY`, as

@@ -11,15 +11,16 @@
 //!   Edges that split those brackets start it anew instead.
 //!   A benchmark in which nobody consents yet needs no cooldown.
 
-use crate::engines::benchmark::brackets::{option, unread};
+use crate::engines::benchmark::brackets::{option, stored, unread};
 use crate::engines::benchmark::changes::cooldown::{self, CooldownCause};
 use crate::engines::benchmark::changes::queue;
 use crate::engines::benchmark::objects::layout;
 use crate::engines::benchmark::objects::name::BenchmarkName;
+use crate::engines::benchmark::objects::options::period;
 use crate::engines::benchmark::objects::statements as sql;
 use crate::engines::benchmark::over_view::{PersonView, failure};
 use crate::engines::benchmark::setup::definition;
-use crate::error::brackets as errors;
+use crate::error::{self, brackets as errors};
 use crate::pg::query;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
@@ -30,11 +31,6 @@ use pgrx::pg_sys::Oid;
 const DISCARD_UNREAD: &str = "
 DELETE FROM <people> WHERE true;
 DELETE FROM <memory> WHERE <is_personal>";
-
-const DISCARD_REPORTS: &str = "
-DELETE FROM <queue> WHERE true;
-DELETE FROM <withdrawn> WHERE true;
-DELETE FROM <memory> WHERE rests_until <= now()";
 
 /// Applies a change of the option.
 pub fn switch(view: Oid, former: Option<&str>) {
@@ -52,7 +48,11 @@ pub fn switch(view: Oid, former: Option<&str>) {
         layout::lock_out_refreshes(&name);
         option::store_copy(&name, edges.as_deref());
         match (&edges, former) {
-            (Some(edges), Some(_)) => option::admit(&name, edges, former),
+            (Some(edges), Some(_)) => {
+                option::admit(&name, edges, former);
+                // This deletes the stored brackets, and makes the next refresh read everybody.
+                cooldown::suppress_all_blocks(&name);
+            }
             (Some(edges), None) => switch_to_brackets(&name, edges),
             (None, Some(former)) => switch_to_blocks(&name, former),
             (None, None) => (),
@@ -61,7 +61,10 @@ pub fn switch(view: Oid, former: Option<&str>) {
 }
 
 fn switch_to_brackets(name: &BenchmarkName, edges: &str) {
-    if cooldown::has_cause(name, CooldownCause::Brackets) && option::splits_published(name, edges) {
+    // A reset that is taken back during its cooldown must find the same default edges.
+    if !cooldown::has_cause(name, CooldownCause::Brackets) {
+        option::choose_default_edges(name);
+    } else if option::splits_published(name, edges) {
         cooldown::start_for_everybody(name);
     }
     let had_brackets = cooldown::end_for_everybody(name, CooldownCause::Brackets);
@@ -80,7 +83,10 @@ fn switch_to_brackets(name: &BenchmarkName, edges: &str) {
 }
 
 fn switch_to_blocks(name: &BenchmarkName, former: &str) {
-    // There are no blocks, but this also makes the next refresh read the whole source.
+    if period(name).is_some() {
+        error::raise(errors::period_needs_brackets(&name.view()));
+    }
+    // There are no blocks, but this also deletes the stored brackets.
     cooldown::suppress_all_blocks(name);
     if option::may_have_published(name) {
         option::remember(name, former);
@@ -89,14 +95,15 @@ fn switch_to_blocks(name: &BenchmarkName, former: &str) {
     }
 }
 
-/// Refreshes a benchmark with brackets, which stores nothing about people but their cooldowns. The
-/// caller must have locked the row of `<name>_benchmark`.
-pub fn refresh(name: &BenchmarkName) {
+/// Refreshes a benchmark whose option has this `value`. The caller must have locked the row of
+/// `<name>_benchmark`.
+pub fn refresh(name: &BenchmarkName, value: &str, full: bool) {
     queue::flush();
-    query::execute_ddl(&name.sql(DISCARD_REPORTS));
-    // `DISCARD_REPORTS` has also deleted the row of `<name>_withdrawn` that hides the benchmark
-    // while its view raises errors. Read the view, so that the refresh fails if it is still broken.
-    if PersonView::of(name).is_some() {
+    query::execute_ddl(&name.sql("DELETE FROM <memory> WHERE rests_until <= now()"));
+    let is_stored = stored::refresh(name, option::edges(name, value).as_ref(), full);
+    // That has also deleted the row of `<name>_withdrawn` that hides the benchmark while its view
+    // raises errors. Read the view, so that the refresh fails if it is still broken.
+    if !is_stored && PersonView::of(name).is_some() {
         query::execute_ddl(&name.sql(failure::READ_SOURCE));
     }
     query::execute_ddl(&name.sql(sql::FINISH));

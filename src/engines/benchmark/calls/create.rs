@@ -13,6 +13,7 @@ use crate::engines::benchmark::objects::layout;
 use crate::engines::benchmark::objects::name::{
     BenchmarkName, SOURCE, TABLES, fill_placeholder, with_settings,
 };
+use crate::engines::benchmark::objects::options::SUBJECTS_ARE_USERS;
 use crate::engines::benchmark::objects::person_id::IdType;
 use crate::engines::benchmark::objects::tenant;
 use crate::engines::benchmark::objects::triggers::{self, CreatePurpose, Watched};
@@ -204,6 +205,8 @@ pub fn create(
 /// Empties a benchmark whose people get other ids. If somebody was published in the last 30 days,
 /// nobody is for the next 30, because the benchmark cannot recognize that person.
 fn forget_ids(name: &BenchmarkName) {
+    // The new subjects may be companies, for example.
+    SUBJECTS_ARE_USERS.set(name.required(""), None);
     cooldown::suppress_all_blocks(name);
     if cooldown::is_remembered(name) {
         cooldown::start_for_everybody(name);

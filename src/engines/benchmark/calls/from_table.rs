@@ -1,6 +1,7 @@
 //! `benchmark_table()` derives a benchmark's source query and its consent view from one table, such
 //! as `users (id, salary, city, shares_salary)`. It then creates and refreshes the benchmark.
 //! The table may be a view, whose tables [`crate::engines::benchmark::over_view`] finds.
+//! `benchmark_brackets()` does the same, and sets the option `brackets` before the refresh.
 //!
 //! A dry run builds a second, *trial* benchmark without triggers, and rolls it back. So it locks
 //! the table only for reading.
@@ -9,11 +10,12 @@
 //! members of a suppressed block are excluded for a *cooldown* of 30 days.
 
 use super::create;
-use super::options::OPTIONS;
+use super::options::{BRACKETS, OPTIONS};
 use super::refresh::refresh;
 use crate::attachment::{check, options, table::Table};
 use crate::engines::benchmark::accuracy;
 use crate::engines::benchmark::arithmetic::statistics::WIDEST_RANGE;
+use crate::engines::benchmark::brackets::{edges, option};
 use crate::engines::benchmark::changes::cooldown;
 use crate::engines::benchmark::objects::layout;
 use crate::engines::benchmark::objects::name::{
@@ -26,7 +28,7 @@ use crate::engines::benchmark::setup::admission::Admission;
 use crate::engines::benchmark::setup::definition::BenchmarkDefinition;
 use crate::engines::benchmark::setup::measure::{self, Grouping, Measure};
 use crate::engines::benchmark::setup::view_checks;
-use crate::engines::benchmark::setup::{source, transition, views};
+use crate::engines::benchmark::setup::{series, source, transition, views};
 use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::{self, Column, columns, constraints, lookup, quote_ident};
 use crate::pg::owner_rights::as_owner;
@@ -69,9 +71,16 @@ pub struct TableRequest<'a> {
     pub grouping: Grouping,
 }
 
+/// The further arguments of `benchmark_brackets()`.
+pub struct BracketRequest<'a> {
+    /// An array literal. `None` keeps the edges of an existing benchmark.
+    pub edges: Option<String>,
+    pub period: Option<&'a str>,
+}
+
 /// The validated arguments of `benchmark_table()`. The SQL in `value`, `consent` and `source`
 /// refers to the table as `t`, and does not depend on the search path.
-struct TableBenchmark {
+struct TableBenchmark<'a> {
     /// The target, which may be a view.
     table: Table,
     /// The tables under the target, if that is a view.
@@ -82,13 +91,18 @@ struct TableBenchmark {
     source: String,
     grouping: Grouping,
     measure: Measure,
+    brackets: Option<BracketRequest<'a>>,
 }
 
 /// Creates and refreshes the benchmark, or does a dry run. Returns the number of people in each
 /// state, such as `included` or `no consent`.
-pub fn create(request: TableRequest, purpose: CreatePurpose) -> Vec<(String, i64)> {
+pub fn create(
+    request: TableRequest,
+    brackets: Option<BracketRequest>,
+    purpose: CreatePurpose,
+) -> Vec<(String, i64)> {
     let given_name = request.name;
-    let benchmark = TableBenchmark::check(request);
+    let benchmark = TableBenchmark::check(request, brackets);
     if purpose == CreatePurpose::DryRun {
         return run_and_roll_back(|| benchmark.dry_run(&benchmark.choose_name(given_name)));
     }
@@ -103,22 +117,29 @@ pub fn create(request: TableRequest, purpose: CreatePurpose) -> Vec<(String, i64
         let consent = benchmark.create_consent_view(&name);
         let definition = benchmark.definition(given_name, consent, CreatePurpose::Publish);
         create::create(&definition, ids_differ, Some(admission));
+        benchmark.set_brackets(&name);
         benchmark.refresh_and_count(&name, &name)
     })
 }
 
-impl TableBenchmark {
-    fn check(request: TableRequest) -> TableBenchmark {
+impl<'a> TableBenchmark<'a> {
+    fn check(request: TableRequest, brackets: Option<BracketRequest<'a>>) -> TableBenchmark<'a> {
         let relation = open_target(request.target);
         let grouping = request.grouping;
         catalog::require_owner(&relation);
         check::refuse_citus(&[request.target]);
-        grouping.check(&source::FIXED);
+        let period = brackets.as_ref().and_then(|brackets| brackets.period);
+        let mut reserved = source::FIXED.to_vec();
+        reserved.extend(period.into_iter().flat_map(|name| [name, series::COLUMN]));
+        grouping.check(&reserved);
+        let period = period.map(|name| catalog::column(&relation, name));
 
         let table = Table::existing(request.target);
         let subject = if relation.is_view() {
             create::id_type(&relation, request.subject);
             catalog::column(&relation, request.subject)
+        } else if let Some(period) = &period {
+            subject_with_period(&relation, request.subject, period)
         } else {
             unique_subject(&relation, request.subject)
         };
@@ -137,10 +158,11 @@ impl TableBenchmark {
             .map(|name| catalog::column(&relation, name))
             .collect();
         let plan = relation.is_view().then(|| {
-            let numbers = dimensions.iter().map(|column| column.number);
+            let numbers = dimensions.iter().chain(&period).map(|column| column.number);
             let target = PersonView {
                 view: table.clone(),
                 subject: subject.number,
+                period: period.as_ref().map(|column| column.number),
                 consent: consent.columns.clone(),
                 values: numbers.chain(value.columns.iter().copied()).collect(),
             };
@@ -151,10 +173,13 @@ impl TableBenchmark {
         let value = value.with_guarded_divisors(table.oid);
         let consent = consent.with_guarded_divisors(table.oid);
 
-        let dimensions: String = dimensions
+        let mut dimensions: String = dimensions
             .iter()
             .map(|column| format!(", t.{}", quote_ident(&column.name)))
             .collect();
+        if let Some(period) = &period {
+            dimensions += &format!(", t.{} AS {}", quote_ident(&period.name), series::COLUMN);
+        }
         let mut number = measure.as_number(&value);
         let mut from = format!("{} AS t", table.name);
         if relation.is_view() {
@@ -176,6 +201,18 @@ impl TableBenchmark {
             source,
             grouping,
             measure,
+            brackets,
+        }
+    }
+
+    fn period(&self) -> Option<&str> {
+        self.brackets.as_ref()?.period
+    }
+
+    fn set_brackets(&self, name: &BenchmarkName) {
+        if let Some(brackets) = &self.brackets {
+            let value = brackets.edges.clone().or_else(|| option::value(name));
+            BRACKETS.set(name.required(""), value.as_deref().or(Some(edges::DEFAULT)));
         }
     }
 
@@ -235,12 +272,12 @@ impl TableBenchmark {
         view
     }
 
-    fn definition<'a>(
-        &'a self,
-        name: &'a str,
+    fn definition<'b>(
+        &'b self,
+        name: &'b str,
         consent: Oid,
         purpose: CreatePurpose,
-    ) -> BenchmarkDefinition<'a> {
+    ) -> BenchmarkDefinition<'b> {
         let (minimum, maximum) = self.measure.range.unzip();
         let mut watch = BTreeMap::new();
         if self.plan.is_none() {
@@ -259,7 +296,9 @@ impl TableBenchmark {
             minimum,
             maximum,
             band: self.grouping.k,
-            has_series: false,
+            has_series: self.period().is_some(),
+            period: self.period(),
+            wants_brackets: self.brackets.is_some(),
             purpose,
         }
     }
@@ -281,6 +320,17 @@ impl TableBenchmark {
                     let value = options::stored(existing, option.name);
                     options::store_without_hook(trial.required(""), option.name, value);
                 }
+                option::store_default_edges(&trial, option::default_edges(name));
+            }
+            if let Some(brackets) = &self.brackets {
+                if let Some(edges) = &brackets.edges
+                    && option::value(name).is_some()
+                    && option::splits_published(name, edges)
+                    && option::may_have_published(name)
+                {
+                    option::refuse_split(name);
+                }
+                self.set_brackets(&trial);
             }
 
             let states = self.refresh_and_count(&trial, name);
@@ -289,7 +339,8 @@ impl TableBenchmark {
             }
             let has_other_ids = transition::compare_ids(name, &self.table, &self.subject)
                 .unwrap_or_else(|| transition::has_other_ids(name, &tables));
-            let keeps_blocks = !definition.invalidates_blocks(name) && !has_other_ids;
+            let keeps_blocks =
+                !definition.invalidates_blocks(name) && !has_other_ids && self.brackets.is_none();
             if cooldown::has_blocks(name) && (!keeps_blocks || lacks_published(name, &trial))
                 || has_other_ids && cooldown::is_remembered(name)
             {
@@ -331,7 +382,8 @@ impl TableBenchmark {
     fn report_null_dimensions(&self, name: &BenchmarkName) {
         let count =
             name.sql("SELECT sum(people)::bigint FROM <groups> WHERE dimensions[$1] IS NULL");
-        for (subscript, dimension) in (1_i32..).zip(&self.grouping.dimensions) {
+        let first = 1 + i32::from(self.period().is_some());
+        for (subscript, dimension) in (first..).zip(&self.grouping.dimensions) {
             if let Some(people) = query::value::<i64>(&count, &[subscript.into()])
                 && people >= self.grouping.k.into()
             {
@@ -341,12 +393,17 @@ impl TableBenchmark {
     }
 
     fn count_states(&self, name: &BenchmarkName) -> Vec<(String, i64)> {
+        let id = quote_ident(&self.subject.name);
+        let mut consent = self.consent.clone();
+        if self.period().is_some() {
+            consent = format!("bool_and(({consent}) IS TRUE) OVER (PARTITION BY t.{id})");
+        }
         let query = template::substitute(
             STATES,
             &[
-                ("<id>", &quote_ident(&self.subject.name)),
+                ("<id>", &id),
                 ("<value>", &self.measure.as_float(&self.value)),
-                ("<consent>", &self.consent),
+                ("<consent>", &consent),
                 ("<table>", &self.table.name.to_string()),
             ],
         );
@@ -384,6 +441,25 @@ pub fn unique_subject(relation: &PgRelation, name: &str) -> Column {
     {
         let table = table.name.to_string();
         error::raise(errors::subject_is_not_unique(&table, &subject.name));
+    }
+    create::id_type(relation, &subject.name);
+    subject
+}
+
+/// Like [`unique_subject`], for a table with one row for each subject and period.
+fn subject_with_period(relation: &PgRelation, name: &str, period: &Column) -> Column {
+    let table = Table::existing(relation.oid());
+    let subject = catalog::column(relation, name);
+    let both = [subject.name.clone(), period.name.clone()].into();
+    let keys = table.unique_keys(None);
+    if !keys.iter().any(|key| key.is_subset(&both))
+        && constraints::unique_index(table.oid, &[subject.number, period.number]).is_none()
+    {
+        let columns = catalog::ident_list([&subject.name, &period.name].into_iter());
+        error::raise(error::brackets::period_is_not_unique(
+            &table.name.to_string(),
+            &columns,
+        ));
     }
     create::id_type(relation, &subject.name);
     subject

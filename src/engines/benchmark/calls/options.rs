@@ -8,7 +8,7 @@ use crate::engines::benchmark::brackets;
 use crate::engines::benchmark::objects::layout;
 use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::objects::options::{
-    self, MAX_ERROR, MIN_COVERAGE, SHOW, shows_unanimous,
+    self, MAX_ERROR, MIN_COVERAGE, SHOW, SUBJECTS_ARE_USERS, shows_unanimous,
 };
 use crate::engines::benchmark::objects::statements as sql;
 use crate::engines::benchmark::publish::blocks::Blocks;
@@ -16,7 +16,13 @@ use crate::engines::benchmark::publish::renewal;
 use crate::pg::query;
 use pgrx::pg_sys::Oid;
 
-pub const OPTIONS: [OptionDefinition; 4] = [UNANIMOUS, MIN_COVERAGE, MAX_ERROR, BRACKETS];
+pub const OPTIONS: [OptionDefinition; 5] = [
+    UNANIMOUS,
+    MIN_COVERAGE,
+    MAX_ERROR,
+    BRACKETS,
+    SUBJECTS_ARE_USERS,
+];
 
 const UNANIMOUS: OptionDefinition = OptionDefinition {
     name: options::UNANIMOUS,
@@ -29,12 +35,12 @@ const UNANIMOUS: OptionDefinition = OptionDefinition {
     changed: apply_unanimous,
 };
 
-const BRACKETS: OptionDefinition = OptionDefinition {
+pub const BRACKETS: OptionDefinition = OptionDefinition {
     name: brackets::option::NAME,
     accepts: "on, or 3 to 21 ascending edges such as {0,20,40,60,80,100}",
     default: None,
     description: "Publishes statistics of brackets instead of blocks, so readers can learn a person's bracket. \
-                  With on, the brackets are the tenths of the range, or grow by about a quarter each without a range. \
+                  With on, the brackets are the ninths of the range, or grow by about a quarter each without a range. \
                   Setting or resetting it excludes the published people for 30 days.",
     applies: |view| BenchmarkName::of_view(view).is_some(),
     parse: brackets::option::parse,

@@ -89,8 +89,8 @@ pub fn refresh(name: &str, full: bool) -> bool {
         };
         pending::check_before_reading(&name);
         failure::run_refresh(&name, || {
-            if brackets::option::value(&name).is_some() {
-                brackets_switch::refresh(&name);
+            if let Some(value) = brackets::option::value(&name) {
+                brackets_switch::refresh(&name, &value, full);
             } else {
                 refresh.run(full);
             }

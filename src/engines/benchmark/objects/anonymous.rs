@@ -22,7 +22,12 @@ WHERE <changed> AND EXISTS (SELECT FROM auth.users AS account WHERE account.id =
 /// Checks whether anonymous accounts are excluded: `community_core.allow_anonymous_sign_ins` is
 /// off, the ids are uuids, and the current user can read `id` and `is_anonymous` of `auth.users`.
 pub fn are_excluded(name: &BenchmarkName) -> bool {
-    !settings::allows_anonymous_sign_ins() && name.id_type() == IdType::Uuid && can_read_accounts()
+    !settings::allows_anonymous_sign_ins() && are_known(name)
+}
+
+/// Checks whether anonymous accounts can be recognized, whatever the setting is.
+pub fn are_known(name: &BenchmarkName) -> bool {
+    name.id_type() == IdType::Uuid && can_read_accounts()
 }
 
 /// Returns a condition for a stored view, which is true if the SQL expression `id` is an excluded

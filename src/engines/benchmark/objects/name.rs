@@ -89,7 +89,7 @@ const WITHOUT_REFUSALS: &str = "
 /// has no join, and PostgreSQL still passes a condition on `subject` into both branches, provided
 /// that their types are equal. coalesce() keeps the planner from expecting a single refusal.
 const WITHOUT_REFUSALS_IN_ROW: &str = "
-(SELECT * FROM (
+(SELECT *<series_output> FROM (
     SELECT *, bool_and(enabled) OVER (PARTITION BY subject) AS consents FROM (
         SELECT subject, value, bucket, observed_at, dimensions, true AS enabled, false AS is_outside FROM <source> AS source
         UNION ALL SELECT person::<source_id>, NULL, NULL, NULL, NULL, false, false FROM <answers> AS answer WHERE NOT coalesce(enabled, true)
@@ -100,7 +100,7 @@ const COMBINES_ROWS: &str = "
 SELECT bool_or(ev_action::text ~ ':hasWindowFuncs true|:(group|distinct)Clause [(]') FROM pg_rewrite WHERE ev_class = ANY ($1)";
 
 /// Each placeholder with its SQL for a benchmark with series, and its SQL for one without.
-const SERIES_PLACEHOLDERS: [(&str, &str, &str); 5] = [
+const SERIES_PLACEHOLDERS: [(&str, &str, &str); 6] = [
     // The primary key of `<name>_people`.
     ("key", "subject, series", "subject"),
     ("identity", "subject::text || md5(series)", "subject::text"),
@@ -108,6 +108,11 @@ const SERIES_PLACEHOLDERS: [(&str, &str, &str); 5] = [
     // yields NULL.
     ("series", "1", "0"),
     ("series_name", "series", "NULL"),
+    (
+        "series_output",
+        ", dimensions[1] COLLATE \"C\" AS series",
+        "",
+    ),
     // A person has a row in `<name>_people` for each series. This selects the row for a block's
     // series, which is the first element of the block's `label`.
     ("in_series", "AND series = label[1]", ""),

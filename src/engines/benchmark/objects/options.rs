@@ -11,6 +11,23 @@ pub const UNANIMOUS: &str = "unanimous";
 
 pub const SHOW: &str = "show";
 
+pub const ON: &str = "on";
+
+/// Stored on `<name>_benchmark`, and not offered to `set_option()`. It has the name under which the
+/// view shows the series, if `benchmark_brackets()` got the argument `period`.
+const PERIOD: &str = "period";
+
+pub const SUBJECTS_ARE_USERS: OptionDefinition = OptionDefinition {
+    name: "subjects_are_users",
+    accepts: "on or off",
+    default: Some("off"),
+    description: "With on, benchmark_position() takes the claim sub for a subject that is an integer or a string. \
+                  Leave it off if the subjects are companies, or user 7 would get the position of company 7.",
+    applies: |view| BenchmarkName::of_view(view).is_some(),
+    parse: |value| Some(value.to_lowercase()).filter(|value| value == ON || value == "off"),
+    changed: |_, _| (),
+};
+
 pub const MIN_COVERAGE: OptionDefinition = OptionDefinition {
     name: "min_coverage",
     accepts: "a number from 0 to 1",
@@ -46,6 +63,15 @@ pub fn shows_unanimous(name: &BenchmarkName) -> bool {
         .oid("")
         .and_then(|view| options::stored(view, UNANIMOUS));
     stored.as_deref() == Some(SHOW)
+}
+
+pub fn period(name: &BenchmarkName) -> Option<String> {
+    options::stored(name.oid("benchmark")?, PERIOD)
+}
+
+pub fn store_period(name: &BenchmarkName, period: Option<&str>) {
+    let period = period.map(str::to_owned);
+    options::store_without_hook(name.required("benchmark"), PERIOD, period);
 }
 
 pub fn min_coverage(name: &BenchmarkName) -> f64 {

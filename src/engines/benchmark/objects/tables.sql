@@ -75,7 +75,11 @@ CREATE TABLE <groups> (
     has_failed_deal boolean,
     -- The histogram of abs(bucket - released) over the changed members of the label's blocks.
     drifts float8[],
-    drift_counts bigint[]);
+    drift_counts bigint[],
+    -- With the option brackets, there are no blocks. These count the people by the lower edge of
+    -- their bracket, which is also their bucket in the table of people.
+    brackets float8[],
+    bracket_counts bigint[]);
 COMMENT ON TABLE <groups> IS
     'Benchmark: for each combination of dimensions its people, and the histogram and the sum of the blocks with this label.';
 

@@ -82,7 +82,7 @@ pub fn id_columns(name: &BenchmarkName) -> Vec<(pg_sys::Oid, String)> {
 }
 
 /// Returns the name of an attachment's benchmark, and its parsed trigger argument.
-fn benchmark_of(attachment: &Attachment) -> Option<(BenchmarkName, &Benchmark)> {
+pub fn benchmark_of(attachment: &Attachment) -> Option<(BenchmarkName, &Benchmark)> {
     let spec = attachment.typed::<Benchmark>()?;
     let view = attachment.table.name_in_schema(&spec.schema, &spec.name);
     let schema = view.schema;

@@ -3,6 +3,7 @@
 
 use crate::attachment::table::Table;
 use crate::engines::benchmark::objects::name::BenchmarkName;
+use crate::engines::benchmark::objects::options;
 use crate::error::{self, benchmark as errors};
 use crate::pg::catalog::{lookup, quote_ident};
 use crate::pg::query;
@@ -13,6 +14,8 @@ use pgrx::pg_sys::panic::ErrorReport;
 pub struct PersonView {
     pub view: Table,
     pub subject: i16,
+    /// With a period, the view has one row for each person and period.
+    pub period: Option<i16>,
     pub consent: Vec<i16>,
     /// The columns of the value and of the dimensions.
     pub values: Vec<i16>,
@@ -34,6 +37,7 @@ impl PersonView {
         let subject = answers.copied_column("user_id")?;
         Some(PersonView {
             subject,
+            period: options::period(name).and_then(|one| lookup::column_number(view.oid, &one)),
             consent: enabled.inputs.clone(),
             values: values.flatten().collect(),
             view,
@@ -59,6 +63,10 @@ impl PersonView {
         let id =
             id.unwrap_or_else(|| error::raise(error::undefined_relation(self.view.oid.into())));
         let view = &self.view.name;
-        format!("SELECT {id} FROM {view} GROUP BY 1 HAVING count({id}) > 1")
+        let period = self
+            .period
+            .and_then(|one| lookup::column_name(self.view.oid, one));
+        let period = period.map_or(String::new(), |name| format!(", {}", quote_ident(&name)));
+        format!("SELECT {id} FROM {view} GROUP BY 1{period} HAVING count({id}) > 1")
     }
 }

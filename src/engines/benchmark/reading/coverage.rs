@@ -38,12 +38,6 @@ SELECT dimensions, 0, CASE WHEN rests_until > now() THEN rests_until::date END A
                       ELSE (SELECT buckets[1] <> ANY (buckets) FROM <blocks> WHERE block = one.block) END)) AS person
 GROUP BY dimensions, day ORDER BY day NULLS FIRST";
 
-/// Returns the columns of [`PEOPLE`] for a benchmark with the option `brackets`. Everybody counts as
-/// waiting, so that a group returns on the day on which k of its people are out of their cooldown.
-const PEOPLE_IN_BRACKETS: &str = "
-SELECT dimensions, count(*), back_at::date AS day, count(*), NULL::float8[] FROM (<people>) AS person WHERE bracket IS NOT NULL
-GROUP BY dimensions, day ORDER BY day NULLS FIRST";
-
 const EQUAL_VALUES: &str = "equal values";
 
 /// A row of `benchmark_coverage()`: the dimensions, the reason why nothing is published, the day on
@@ -110,27 +104,48 @@ fn groups(
     with_unanimous: bool,
 ) -> BTreeMap<LabelTexts, CoveredGroup> {
     let mut groups: BTreeMap<LabelTexts, CoveredGroup> = BTreeMap::new();
-    let add = |row: &Record| {
-        let tried: Vec<_> = row
-            .value::<Vec<f64>>(5)
-            .into_iter()
-            .map(BucketedValue::rounded)
-            .collect();
-
-        for group in benchmark.groups_of(&row.value(1)) {
+    let mut add = |label: &LabelTexts, counted: CoveredGroup| {
+        for group in benchmark.groups_of(label) {
             let group = groups.entry(group).or_default();
-            group.people += row.value::<i64>(2);
+            group.people += counted.people;
             if group.waiting < benchmark.rules.k {
-                group.back_on = row.get(3);
+                group.back_on = counted.back_on;
             }
-            group.waiting += row.value::<i64>(4);
-            group.tried.extend_from_slice(&tried);
+            group.waiting += counted.waiting;
+            group.tried.extend_from_slice(&counted.tried);
         }
     };
-    match benchmark.brackets() {
-        Some(brackets) => brackets.for_each(PEOPLE_IN_BRACKETS, add),
-        None => query::for_each(&benchmark.sql(PEOPLE), &[with_unanimous.into()], add),
+
+    if let Some(brackets) = benchmark.brackets() {
+        // Everybody with a bracket counts as waiting, so that a group returns on the day on which k
+        // of its people are out of their cooldown.
+        let mut all = brackets.count();
+        all.sort_by_key(|counted| counted.back_on.map(Date::into_inner));
+        for counted in all {
+            let waiting = counted.brackets.people();
+            let group = CoveredGroup {
+                people: waiting + counted.tied,
+                waiting,
+                back_on: counted.back_on,
+                tried: Vec::new(),
+            };
+            add(&counted.dimensions, group);
+        }
+        groups.retain(|_, group| group.people > 0);
+        return groups;
     }
+
+    let statement = benchmark.sql(PEOPLE);
+    query::for_each(&statement, &[with_unanimous.into()], |row: &Record| {
+        let tried = row.value::<Vec<f64>>(5).into_iter();
+        let group = CoveredGroup {
+            people: row.value(2),
+            waiting: row.value(4),
+            back_on: row.get(3),
+            tried: tried.map(BucketedValue::rounded).collect(),
+        };
+        add(&row.value(1), group);
+    });
     groups
 }
 

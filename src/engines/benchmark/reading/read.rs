@@ -6,6 +6,9 @@
 //! and any job. A *group* is a row of the view, which is shown only if its margin of error is small
 //! enough. Each *series*, such as a survey question, has separate statistics.
 
+use super::brackets::{BracketRules, groups as groups_in_brackets};
+use super::group::JudgedGroup;
+pub use super::group::{GroupStatistics, HiddenReason};
 use super::sums::{self, LabelTexts};
 use crate::engines::benchmark::arithmetic::margin;
 use crate::engines::benchmark::arithmetic::statistics::{QUANTILES, Rules, round};
@@ -19,7 +22,8 @@ use crate::pg::query::{self, Record};
 use crate::{error, settings};
 use pgrx::JsonB;
 use pgrx::prelude::*;
-use std::collections::{BTreeMap, BTreeSet};
+use std::cell::OnceCell;
+use std::collections::BTreeSet;
 
 pub struct PublishedBenchmark {
     pub name: BenchmarkName,
@@ -34,42 +38,8 @@ pub struct PublishedBenchmark {
     is_overdue: bool,
     /// The option `brackets`. If it is set, there are no blocks, and readers get brackets instead.
     edges: Option<String>,
+    brackets: OnceCell<SourceBrackets>,
 }
-
-/// The reason why a group is not shown although it has at least k published people.
-#[derive(Clone, Copy)]
-pub enum HiddenReason {
-    /// The reading transaction has withdrawn a member of the group, and has not committed yet.
-    Withheld,
-    /// A consent may have ended since the last refresh.
-    Overdue,
-    Unanimous,
-    LowCoverage,
-    WideMargin,
-    WideBrackets,
-    BeyondEdges,
-}
-
-#[derive(Default)]
-pub struct GroupStatistics {
-    pub label: LabelTexts,
-    pub people: i64,
-    /// How many of the group's people are not in its statistics. For blocks, these are the people
-    /// of the last refresh.
-    pub missing: i64,
-    /// The number of people that readers see, rounded down to a multiple of `band` (k by default).
-    pub contributors: i64,
-    /// The average, the median and the quantiles 0.25, 0.75 and 0.9.
-    pub values: [Option<f64>; 5],
-    /// The quantiles 0.25 and 0.75 for `benchmark_position()`. With brackets, `values` omits them.
-    pub quartiles: [Option<f64>; 2],
-    pub released_at: Option<TimestampWithTimeZone>,
-}
-
-type JudgedGroup = (GroupStatistics, Option<HiddenReason>);
-
-const SIZES_IN_BRACKETS: &str =
-    "SELECT dimensions, count(bracket) FROM (<people>) AS person GROUP BY 1";
 
 impl PublishedBenchmark {
     /// Reads the definition, and runs `work` as the benchmark's owner. Returns no rows if
@@ -98,7 +68,8 @@ impl PublishedBenchmark {
             let min_coverage = options::min_coverage(name);
             let max_error = options::max_error(name);
             let edges = brackets::option::value(name);
-            let series = has_series.then(|| series::COLUMN.to_owned());
+            let series =
+                has_series.then(|| options::period(name).unwrap_or(series::COLUMN.to_owned()));
             let mut found = name.rows(&definition, &[], |row| PublishedBenchmark {
                 name: name.clone(),
                 columns: series
@@ -112,6 +83,7 @@ impl PublishedBenchmark {
                 max_error,
                 is_overdue: row.value(5),
                 edges: edges.clone(),
+                brackets: OnceCell::new(),
                 rules: Rules {
                     k: row.value(2),
                     band: row.value(3),
@@ -122,8 +94,12 @@ impl PublishedBenchmark {
         })
     }
 
-    pub fn brackets(&self) -> Option<SourceBrackets<'_>> {
-        Some(SourceBrackets::of(&self.name, self.edges.as_ref()?))
+    pub fn brackets(&self) -> Option<&SourceBrackets> {
+        let edges = self.edges.as_ref()?;
+        Some(
+            self.brackets
+                .get_or_init(|| SourceBrackets::of(&self.name, edges)),
+        )
     }
 
     pub fn sql(&self, statement: &str) -> String {
@@ -143,7 +119,14 @@ impl PublishedBenchmark {
     /// not showing them. Groups with more dimensions come first.
     pub fn all_statistics(&self) -> Vec<(LabelTexts, Result<GroupStatistics, HiddenReason>)> {
         let groups = match self.brackets() {
-            Some(brackets) => self.statistics_of_brackets(&brackets),
+            Some(brackets) => {
+                let rules = BracketRules {
+                    k: self.rules.k,
+                    min_coverage: self.min_coverage,
+                    has_range: self.rules.step.is_some(),
+                };
+                groups_in_brackets(brackets, &rules, |label| self.groups_of(label))
+            }
             None => self.statistics_of_blocks(),
         };
 
@@ -217,45 +200,6 @@ impl PublishedBenchmark {
             .collect()
     }
 
-    fn statistics_of_brackets(&self, brackets: &SourceBrackets) -> Vec<JudgedGroup> {
-        // Only a cooldown makes people missing, so there is usually no need to count them.
-        let mut sizes: BTreeMap<LabelTexts, i64> = BTreeMap::new();
-        if brackets.has_cooldowns() {
-            brackets.for_each(SIZES_IN_BRACKETS, |row| {
-                for group in self.groups_of(&row.value(1)) {
-                    *sizes.entry(group).or_default() += row.value::<i64>(2);
-                }
-            });
-        }
-
-        let mut groups = Vec::new();
-        for group in brackets.groups() {
-            let people = group.people;
-            let missing = sizes
-                .get(&group.label)
-                .map_or(0, |size| (size - people).max(0));
-            let hidden = if self.has_low_coverage(people, missing) {
-                Some(HiddenReason::LowCoverage)
-            } else if group.is_beyond_edges {
-                Some(HiddenReason::BeyondEdges)
-            } else if group.has_wide_brackets {
-                Some(HiddenReason::WideBrackets)
-            } else {
-                None
-            };
-            let statistics = GroupStatistics {
-                label: group.label,
-                people,
-                missing,
-                values: [group.average, group.median, None, None, None],
-                quartiles: group.quartiles,
-                ..GroupStatistics::default()
-            };
-            groups.push((statistics, hidden));
-        }
-        groups
-    }
-
     /// Returns a group as a JSON object, such as `{"city": "Oslo"}`, without the dimensions that
     /// can have any value.
     pub fn object(&self, label: &LabelTexts) -> JsonB {
@@ -295,11 +239,19 @@ pub fn as_reader<T>(name: &str, work: impl FnOnce(PublishedBenchmark) -> Vec<T>)
     if !name.oid("").is_some_and(catalog::may_select) {
         error::raise(error::benchmark::may_not_read(&name.view()));
     }
+    as_permitted_reader(&name, work)
+}
+
+/// Like [`as_reader`], for a caller whose privileges have been checked.
+pub fn as_permitted_reader<T>(
+    name: &BenchmarkName,
+    work: impl FnOnce(PublishedBenchmark) -> Vec<T>,
+) -> Vec<T> {
     if settings::is_anonymous_guest() {
         return Vec::new();
     }
-    brackets::unread::remove(&name);
-    PublishedBenchmark::open(&name, work)
+    brackets::unread::remove(name);
+    PublishedBenchmark::open(name, work)
 }
 
 pub fn groups(name: &str) -> Vec<(JsonB, GroupStatistics)> {

@@ -2,8 +2,10 @@
 //! *block* is a fixed set of at least k people who are published and suppressed together.
 
 use super::read::PublishedBenchmark;
+use crate::engines::benchmark::brackets::source::CountedPeople;
 use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::pg::query::Record;
+use std::collections::BTreeMap;
 
 /// The histograms count the members of blocks, and a partial index finds the other people. So this
 /// need not read all of `<name>_people`.
@@ -13,9 +15,6 @@ UNION ALL
 SELECT CASE WHEN rests_until > now() THEN 'in cooldown' WHEN tried IS NOT NULL THEN 'equal or dominant values' ELSE 'waiting' END, count(*)
 FROM <people> WHERE block IS NULL GROUP BY 1";
 
-const OF_BRACKETS: &str =
-    "SELECT state, count(*) FROM (<people>) AS person WHERE bracket IS NOT NULL GROUP BY 1";
-
 /// Returns the states, such as `included`, and the number of people in each.
 pub fn count(name: &BenchmarkName) -> (Vec<String>, Vec<i64>) {
     let read = |row: &Record| (row.value::<String>(1), row.value::<i64>(2));
@@ -23,9 +22,15 @@ pub fn count(name: &BenchmarkName) -> (Vec<String>, Vec<i64>) {
         let Some(brackets) = benchmark.brackets() else {
             return name.rows(OF_BLOCKS, &[], read);
         };
-        let mut states = Vec::new();
-        brackets.for_each(OF_BRACKETS, |row| states.push(read(row)));
-        states
+        let state = |counted: CountedPeople| {
+            let state = counted.back_on.map_or("included", |_| "in cooldown");
+            (state.to_owned(), counted.brackets.people())
+        };
+        let mut states = BTreeMap::new();
+        for (state, people) in brackets.count().into_iter().map(state) {
+            *states.entry(state).or_default() += people;
+        }
+        states.into_iter().collect()
     });
     states.into_iter().unzip()
 }

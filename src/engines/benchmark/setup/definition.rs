@@ -8,6 +8,7 @@ use super::series;
 use crate::engines::benchmark::arithmetic::statistics;
 use crate::engines::benchmark::changes::cooldown;
 use crate::engines::benchmark::objects::name::{BenchmarkName, fill_placeholder};
+use crate::engines::benchmark::objects::options;
 use crate::engines::benchmark::objects::person_id::IdType;
 use crate::engines::benchmark::objects::triggers::CreatePurpose;
 use crate::engines::benchmark::spec::Tie;
@@ -42,6 +43,10 @@ pub struct BenchmarkDefinition<'a> {
     /// The source has a column `series`, such as a survey question, that is not a dimension.
     /// Callers pass false, and `create::create` sets it after parsing the source.
     pub has_series: bool,
+    /// The name under which the view shows the series, if they are periods such as months.
+    pub period: Option<&'a str>,
+    /// The caller is `benchmark_brackets()`, which sets the option `brackets` next.
+    pub wants_brackets: bool,
     pub purpose: CreatePurpose,
 }
 
@@ -118,6 +123,7 @@ impl BenchmarkDefinition<'_> {
         if self.has_series != name.has_series() {
             series::switch(name);
         }
+        options::store_period(name, self.period);
 
         for clauses in name.rows(WRITE, &self.arguments(), |row| row.value::<String>(1)) {
             query::execute_ddl(&(name.sql("ALTER TABLE <benchmark> ") + &clauses));

@@ -6,7 +6,7 @@
 
 use super::views;
 use crate::attachment::{stored_rules, table::Table};
-use crate::engines::benchmark::brackets::option;
+use crate::engines::benchmark::brackets::{edges::literal, option};
 use crate::engines::benchmark::changes::cooldown::{self, CooldownCause};
 use crate::engines::benchmark::objects::name::{BenchmarkName, SOURCE};
 use crate::engines::benchmark::objects::triggers::{self, Watched};
@@ -101,7 +101,13 @@ pub fn source_query(name: &BenchmarkName) -> Option<String> {
 pub fn shifts_brackets(name: &BenchmarkName, former: &str, current: &str) -> bool {
     let compared = match option::value(name).and_then(|value| option::edges(name, &value)) {
         Some(edges) if option::may_have_published(name) => {
-            format!("width_bucket(value::numeric, {})", edges.inner)
+            // A value on the highest edge belongs to the bracket below it.
+            let last = edges.all.len() - 1;
+            let lower_edges = literal(&edges.all[..last]);
+            let highest = edges.all[last];
+            format!(
+                "width_bucket(value, '{lower_edges}'::float8[]) + (value > '{highest}')::integer"
+            )
         }
         // Setting the option again would end this cooldown.
         None if cooldown::has_cause(name, CooldownCause::Brackets) => "value".to_owned(),

@@ -28,7 +28,7 @@ SELECT true FROM <answers> AS answer JOIN <people> ON subject = person WHERE NOT
 
 /// Applies the missed withdrawals to the current user's benchmarks, and warns if published people
 /// were affected. A second call finds nothing.
-pub fn apply() {
+pub fn apply_missed_withdrawals() {
     for name in BTreeSet::from_iter(triggers::benchmarks()) {
         if name.is_complete() && name.is_owned_by(catalog::current_user()) {
             name.owner_switch()
