@@ -7,6 +7,7 @@ CREATE PROCEDURE define(dimensions text[] DEFAULT '{stage}', maximum float8 DEFA
         dimensions, consent => 'consents', watch => '{"scores": "id"}', minimum => 0 * maximum, maximum => maximum, k => k, band => 1)
 $$;
 CALL define();
+SELECT community_core.set_option('figures', 'subjects_are_users', 'on');
 GRANT SELECT ON figures TO authenticated;
 GRANT SELECT, UPDATE ON consents TO authenticated;
 

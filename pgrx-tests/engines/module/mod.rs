@@ -73,9 +73,9 @@ mod tests {
                      AND NOT 'internal'::regtype = ANY (p.proargtypes))
                     -- Indexes call search_vector as any role that writes a row. A benchmark's readers check SELECT on its view.
                     OR has_function_privilege('public', p.oid, 'EXECUTE') <> (p.proname IN (
-                        'search_vector', 'benchmark', 'benchmark_coverage', 'benchmark_shares', 'json_changes',
-                        -- A bracket view calls this as its reader.
-                        'is_anonymous_guest',
+                        'search_vector', 'benchmark', 'benchmark_coverage', 'benchmark_histogram', 'benchmark_shares', 'json_changes',
+                        -- A bracket view calls these as its reader.
+                        'bracket_statistics', 'is_anonymous_guest',
                         -- These act with the caller's rights on log and table.
                         'audit_history', 'audit_feed', 'audit_row_at', 'audit_table_at', 'verify_recording', 'undo_transaction', 'restore_row',
                         'undo_changes', 'revert_changes',

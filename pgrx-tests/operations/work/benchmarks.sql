@@ -22,12 +22,15 @@ JOIN (SELECT DISTINCT ON (member_id) * FROM picked_rows ORDER BY member_id, id D
 CREATE VIEW billed_view WITH (security_invoker) AS
 SELECT m.id, town, r.amount AS wage, settings ->> 'statistics' = 'true' AS agreed FROM billed m
 JOIN (SELECT member_id, avg(amount) AS amount FROM billed_rows GROUP BY member_id) r ON r.member_id = m.id;
+CREATE TABLE monthly (id int, month int, hours int, shares boolean, PRIMARY KEY (id, month));
 -- data
+INSERT INTO monthly SELECT n, month, 100 + n % 80, true FROM generate_series(1, <n>) n, generate_series(1, 2) month;
 INSERT INTO plain SELECT n, 'town ' || n % 4, 3000 + n * 37 % 2000, n % 9 > 0, jsonb_build_object('statistics', n % 9 > 0) FROM generate_series(1, <n>) n;
 INSERT INTO ranked TABLE plain; INSERT INTO latest TABLE plain; INSERT INTO picked TABLE plain; INSERT INTO billed TABLE plain;
 INSERT INTO plain_rows (member_id, agreed, amount) SELECT id, shares, wage FROM plain;
 INSERT INTO ranked_rows TABLE plain_rows; INSERT INTO latest_rows TABLE plain_rows; INSERT INTO picked_rows TABLE plain_rows; INSERT INTO billed_rows TABLE plain_rows;
 -- operations
+first: SELECT community_core.benchmark_brackets('side.hours', 'monthly', 'id', 'hours', 'shares', period => 'month')
 first: SELECT community_core.benchmark_table('side.plain_pay', 'plain', 'id', 'wage', 'shares', '{town}')
 first: SELECT community_core.benchmark_table('side.' || shape || '_pay', (shape || '_view')::regclass, 'id', 'wage', 'agreed', '{town}') FROM unnest('{ranked, latest, picked, billed}'::text[]) shape
 all: UPDATE ranked SET wage = wage + 10 WHERE id % 10 = <i>
@@ -54,3 +57,5 @@ all: SELECT community_core.benchmark_once('SELECT id AS subject, wage AS value, 
 all: SELECT community_core.create_bracket_view('side.rates', 'plain_rows', 'id', 'amount', 'agreed', '{3000,3500,4000,4500,5000}'); SELECT * FROM side.rates
 all: CALL community_core.maintain()
 all: SELECT community_core.status()
+one: UPDATE monthly SET hours = hours + 9 WHERE id = <i>; SELECT community_core.benchmark_histogram('side.hours'), community_core.benchmark_position_of('side.hours', '<i>')
+all: UPDATE monthly SET hours = hours + 9 WHERE id % 10 = <i>; SELECT community_core.refresh_benchmark('side.hours')

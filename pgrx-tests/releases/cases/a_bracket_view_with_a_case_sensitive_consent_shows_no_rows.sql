@@ -13,10 +13,9 @@ ALTER TABLE survey.staff ADD PRIMARY KEY (id), ADD agrees boolean GENERATED ALWA
 CREATE PROCEDURE publish(value text, consent text) LANGUAGE sql AS $$
     SELECT community_core.create_bracket_view('survey.' || value, 'survey.staff', 'id', value, consent, '{1000,1300,1600,1900,2200,2500}')
 $$;
-CALL publish('bonus', 'agrees');
-CALL publish('pay', $$answer::text <> 'no'$$);
-SELECT 'CREATE OR REPLACE VIEW survey.pay WITH (security_barrier) AS '
-       || replace(pg_get_viewdef('survey.pay'), $$(t.answer)::text <> 'no'::text$$, $$t.answer IS DISTINCT FROM 'no'::types.citext$$) \gexec
+\ir ../former_bracket_view.sql
+CALL test.create_former_bracket_view('survey.bonus', 'survey.staff', 'bonus', 'agrees');
+CALL test.create_former_bracket_view('survey.pay', 'survey.staff', 'pay', $$answer IS DISTINCT FROM 'no'::types.citext$$);
 SELECT test.equal(min(contributors), 30, 'people before the update') FROM survey.pay;
 \set dump `mktemp`
 \set said `pg_dump -n survey -f :'dump'`

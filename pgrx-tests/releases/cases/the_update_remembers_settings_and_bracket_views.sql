@@ -5,7 +5,8 @@
 \ir ../../support/fewer_modules.sql
 ALTER DATABASE :"DBNAME" SET community_core.linkup_minimum_age = 21;
 CREATE TABLE public.staff (id int PRIMARY KEY, pay int, shares boolean);
-SELECT community_core.create_bracket_view('pays', 'public.staff', 'id', 'pay', 'shares', '{40,50,60,70}');
+\ir ../former_bracket_view.sql
+CALL test.create_former_bracket_view('public.pays', 'public.staff', 'pay', 'shares');
 DELETE FROM community_state.rule WHERE table_name = 'public.staff';
 ALTER TABLE linkup.magic_links ADD used_at timestamptz;
 UPDATE community_state.module SET adopted = '{magic_links}' WHERE schema = 'linkup';

@@ -1,4 +1,4 @@
--- A new site publishes brackets of ten points, which show every stage and industry of five founders.
+-- A new site publishes nine brackets, which show nearly every stage and industry of five founders.
 -- Founders who have already answered were asked about blocks, which reveal less, so their site keeps
 -- those.
 -- Trigger: community_core_options ON irs_by_group_benchmark

@@ -5,15 +5,15 @@ use crate::engines::benchmark::objects::{layout, triggers};
 use crate::pg::catalog;
 use std::collections::BTreeSet;
 
-/// Migrates the benchmarks whose owner's privileges the current user has.
+/// Migrates the benchmarks whose owner's privileges the current user has. It runs no code of an
+/// owner, and does not switch to one, who may have no grant on the extension.
 pub fn migrate_benchmarks() {
     for name in BTreeSet::from_iter(triggers::benchmarks()) {
         if name.oid("benchmark").is_some()
             && !layout::has_bracket_counts(&name)
             && name.is_owned_by(catalog::current_user())
         {
-            name.owner_switch()
-                .run(|| layout::add_bracket_counts(&name));
+            layout::add_bracket_counts(&name);
         }
     }
 }

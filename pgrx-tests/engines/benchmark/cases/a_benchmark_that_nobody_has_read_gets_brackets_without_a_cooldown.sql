@@ -37,4 +37,4 @@ ROLLBACK;
 
 CREATE VIEW salaries WITH (security_invoker) AS TABLE users;
 \set said `psql -qXAt -c "SELECT community_core.create_bracket_view('b', 'salaries', 'id', 'salary', 'shares', '{0,50000,100000}')" 2>&1 || true`
-SELECT test.holds(:'said' ~ 'HINT.*benchmark_table.*brackets', :'said');
+SELECT test.holds(:'said' ~ 'HINT.*benchmark_brackets', :'said');

@@ -18,22 +18,20 @@ TRUNCATE users;
 INSERT INTO users SELECT n, 40000 + 3000 * n, 'city ' || n % 2, true FROM generate_series(1, 20) AS n;
 SELECT brackets();
 UPDATE users SET salary = 200000 WHERE id = 20;
-SELECT test.equal(count(*), 3, 'a tenth of a group is beyond the edges') FROM ranges;
+SELECT test.equal(array_agg(city) FILTER (WHERE average IS NOT NULL), '{city 1}', 'averages without a value beyond the edges'),
+       test.equal(count(median), 3, 'medians') FROM ranges;
 UPDATE users SET salary = 200000 WHERE id = 18;
-SELECT test.equal(array_agg(city ORDER BY city), '{city 1,NULL}', 'a fifth is') FROM ranges;
 SELECT brackets('{40000,55000,70000,85000,100000,150000,220000}');
-SELECT test.equal(count(*), 3, 'with further edges') FROM ranges;
+SELECT test.equal(count(average), 3, 'with further edges') FROM ranges;
 
--- The option divides a range into tenths, and gives each person a position.
+-- The option divides a range into ninths, and gives each person a position.
 DROP VIEW ranges;
 BEGIN;
 SELECT publish('salary / 2000', dimensions => '{city}', maximum => 100);
 SELECT community_core.set_option('pay', 'brackets', 'on');
 COMMIT;
-SELECT test.holds(abs(min(average) - (SELECT avg(least(salary / 20000, 9) * 10 + 5) FROM users)) <= 0.5) FROM pay WHERE city IS NULL;
-SET request.jwt.claims = '{"sub": "1"}';
-SELECT test.equal(count(*) FILTER (WHERE position ~ 'bottom|lower'), 2, 'positions') FROM community_core.benchmark_position('pay');
-RESET request.jwt.claims;
+SELECT test.holds(abs(min(average) - (SELECT avg(least(salary / 2000 * 9 / 100, 8) + 0.5) * 100 / 9 FROM users)) <= 0.5) FROM pay WHERE city IS NULL;
+SELECT test.equal(count(*) FILTER (WHERE position ~ 'bottom|lower'), 2, 'positions') FROM community_core.benchmark_position_of('pay', '1');
 UPDATE users SET salary = 900000 WHERE id IN (18, 20);
 SELECT test.equal(reason, 'values are beyond the edges') FROM community_core.benchmark_coverage('pay') WHERE dimensions ->> 'city' = 'city 0';
 SELECT test.equal(count(*), 0, 'rows of that city') FROM pay WHERE city = 'city 0';

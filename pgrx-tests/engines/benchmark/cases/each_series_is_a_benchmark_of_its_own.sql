@@ -3,6 +3,7 @@
 \ir ../clock.sql
 \ir ../survey.sql
 CALL define();
+SELECT community_core.set_option('figures', 'subjects_are_users', 'on');
 INSERT INTO answers SELECT n, 'q' || q, CASE WHEN n <= 5 THEN 'red' ELSE 'blue' END, NULL, 10 * q + n FROM generate_series(1, 10) AS n, generate_series(1, 3) AS q;
 INSERT INTO answers VALUES (11, 'rare', 'red', NULL, 1);
 CALL refresh();

@@ -14,8 +14,7 @@ SELECT community_core.benchmark_table('pay', 'users', 'id', 'salary', 'shares');
 SELECT community_core.set_option('pay', 'brackets', 'on');
 COMMIT;
 SELECT test.holds(abs(min(median) - 3550) <= 355, 'the median of the option') FROM pay;
-SET request.jwt.claims = '{"sub": "1"}';
-SELECT test.equal(min(position), 'bottom quarter', 'the position of the smallest value') FROM community_core.benchmark_position('pay');
+SELECT test.equal(min(position), 'bottom quarter', 'the position of the smallest value') FROM community_core.benchmark_position_of('pay', '1');
 
 -- The last bracket ends near 1e18, so nothing bounds the error of a larger value.
 CREATE TABLE debts AS SELECT id, salary::numeric AS amount, shares FROM users;
@@ -23,4 +22,4 @@ ALTER TABLE debts ADD PRIMARY KEY (id);
 SELECT brackets(NULL, '{}', 'amount', target => 'debts');
 SELECT test.equal(count(*), 1, 'rows within the default edges') FROM ranges;
 UPDATE debts SET amount = 1e25 WHERE id = 21;
-SELECT test.equal(count(*), 0, 'rows with one value beyond them') FROM ranges;
+SELECT test.equal(count(average), 0, 'averages with one value beyond them'), test.holds(abs(min(median) - 3550) <= 355) FROM ranges;

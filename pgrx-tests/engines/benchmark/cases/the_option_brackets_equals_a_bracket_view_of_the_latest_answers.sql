@@ -11,7 +11,7 @@ CREATE TABLE answers (subject text, series text, value integer, team text, level
                       observed_at timestamptz DEFAULT now() - interval '1 minute' + nextval('ticks') * interval '1 millisecond');
 CREATE FUNCTION pick(most integer) RETURNS integer LANGUAGE sql RETURN floor(most * random());
 SELECT community_core.create_benchmark('figures', 'TABLE answers', '{team,level}', consent => 'consents',
-                                       watch => '{"answers": "subject"}', minimum => 0, maximum => 100);
+                                       watch => '{"answers": "subject"}');
 SELECT community_core.set_option('figures', 'brackets', '{0,20,40,60,80,100}');
 
 CREATE TABLE latest (id text PRIMARY KEY, series text, value integer, team text, level integer, shares boolean);

@@ -40,7 +40,7 @@ SELECT test.equal(shown(), 80, 'after the cooldown, without a refresh');
 UPDATE users SET shares = false WHERE id = 1;
 SELECT test.equal(shown(), 75, 'a withdrawal counts at once');
 CALL refresh('0', 'pay');
-SELECT test.equal((SELECT count(*) FROM pay_people) + (SELECT count(*) FROM pay_blocks) + (SELECT count(*) FROM pay_memory)
+SELECT test.equal((SELECT count(*) FROM pay_people WHERE subject = 1 OR value IS NOT NULL) + (SELECT count(*) FROM pay_blocks) + (SELECT count(*) FROM pay_memory)
                   + (SELECT count(*) FROM pay_queue) + (SELECT count(*) FROM pay_withdrawn), 0, 'stored rows');
 SELECT test.equal(count(*), 0, 'warnings') FROM warnings;
 

@@ -7,7 +7,7 @@ INSERT INTO rents SELECT n, 700 + 10 * n, 'town ' || n % 2 FROM generate_series(
 INSERT INTO consents SELECT person FROM rents;
 SELECT community_core.create_benchmark('public.rent', 'SELECT person AS subject, rent AS value, now() AS observed_at, town FROM rents',
     '{town}', consent => 'consents', watch => '{"rents": "person"}');
-SELECT community_core.refresh_benchmark('public.rent');
+SELECT community_core.refresh_benchmark('public.rent'), community_core.set_option('rent', 'subjects_are_users', 'on');
 SELECT set_config(name, 'on', false) FROM pg_settings WHERE name IN ('force_parallel_mode', 'debug_parallel_query');
 SET request.jwt.claims = '{"sub": "1"}';
 SELECT count(*) AS towns FROM rent WHERE town IS NOT NULL \gset

@@ -19,7 +19,7 @@ SELECT test.equal(reason, 'people rest') FROM community_core.benchmark_coverage(
 SELECT community_core.set_option('figures', 'unanimous', 'show'), community_core.set_option('figures', 'min_coverage', '0.5');
 CALL truncate_all();
 CALL define('{industry,stage}', maximum => NULL);
-SELECT test.equal(array_agg(value ORDER BY name), '{0.5,show}', 'a new view keeps the options') FROM community_core.options('figures') WHERE is_set;
+SELECT test.equal(array_agg(value ORDER BY name), '{0.5,on,show}', 'a new view keeps the options') FROM community_core.options('figures') WHERE is_set;
 SELECT arrive(n, 70), arrive(10 + n, CASE n WHEN 1 THEN 9000 ELSE n END, 'skewed') FROM generate_series(1, 5) AS n;
 CALL refresh();
 SELECT test.equal(shown(), '5 at 70'), test.equal(shown('skewed'), NULL, 'the rule on dominance stays');

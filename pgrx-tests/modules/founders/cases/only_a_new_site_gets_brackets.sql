@@ -12,6 +12,6 @@ INSERT INTO auth.users (id) SELECT test.id(n) FROM generate_series(1, 6) AS n;
 INSERT INTO founders.profiles SELECT id, 'seed', 'health' FROM auth.users;
 INSERT INTO founders.investor_readiness_scores (user_id, overall_score) SELECT test.id(n), 41 + 10 * (n % 3) FROM generate_series(1, 6) AS n;
 INSERT INTO founders.consent_preferences (user_id, category, enabled) SELECT id, 'benchmarks', true FROM auth.users;
-SELECT test.equal(min(avg_irs_score), 55, 'the middles of the tenths, without a refresh') FROM founders.benchmark_stage_aggregates;
+SELECT test.equal(min(avg_irs_score), 50, 'the middles of the ninths, without a refresh') FROM founders.benchmark_stage_aggregates;
 UPDATE founders.consent_preferences SET enabled = false WHERE user_id = test.id(1);
 SELECT test.equal(min(founder_count), 5, 'five remain after a withdrawal') FROM founders.benchmark_stage_aggregates;

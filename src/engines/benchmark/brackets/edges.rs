@@ -21,6 +21,7 @@ const MOST_EDGES: usize = 21;
 /// The upper edge of the bracket for zero. A benchmark rounds its values to 40 decimal places.
 const ABOVE_ZERO: f64 = 1e-40;
 
+#[derive(Clone)]
 pub struct Edges {
     pub all: Vec<f64>,
     /// The limits between which a bracket's values are assumed to be spread. These are the edges,

@@ -6,7 +6,7 @@
 //! message of the source reaches the reader, and a failing source publishes nothing.
 
 use super::edges::Edges;
-use super::{option, stored};
+use super::stored;
 use crate::engines::benchmark::arithmetic::statistics::Histogram;
 use crate::engines::benchmark::changes::queue;
 use crate::engines::benchmark::objects::name::BenchmarkName;
@@ -70,7 +70,7 @@ pub struct CountedPeople {
 
 impl SourceBrackets {
     pub fn of(name: &BenchmarkName, value: &str) -> SourceBrackets {
-        let edges = option::edges(name, value);
+        let edges = stored::edges(name, value);
         let name = name.clone();
         SourceBrackets { name, edges }
     }
@@ -130,7 +130,7 @@ impl SourceBrackets {
     fn rows<T>(&self, sql: &String, with: &[DatumWithOid], read: impl Fn(&Record) -> T) -> Vec<T> {
         let mut rows = Vec::new();
         let mut growth = MemoryGrowth::default();
-        self.name.read_many(|| {
+        with_settings(stored::planner_settings(&self.name), || {
             query::for_each(sql, with, |row| {
                 growth.add(BYTES_PER_ROW);
                 rows.push(read(row));

@@ -7,6 +7,7 @@
 //! the edges.
 
 use super::edges::Edges;
+use super::option;
 use crate::attachment::{check, store, table::Table};
 use crate::engines::benchmark::objects::name::{BenchmarkName, SOURCE, fill_placeholder};
 use crate::engines::benchmark::objects::person_id::{IdColumn, PersonId};
@@ -16,6 +17,7 @@ use crate::engines::benchmark::spec::{Benchmark, Tie};
 use crate::error;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{columns, lookup};
+use crate::pg::context::Setting;
 use crate::pg::query::{self, Record};
 use crate::pg::rows::array;
 use crate::pg::transaction::rewrite;
@@ -78,6 +80,9 @@ const FORGET: &str = "DELETE FROM <people> WHERE true; DELETE FROM <groups> WHER
 struct SourceFacts {
     may_be_stored: bool,
     id: IdColumn,
+    planner_settings: &'static [Setting<'static>],
+    /// The value of the option `brackets`, and its edges.
+    edges: OnceCell<(String, Option<Edges>)>,
     /// The text of [`LATEST`] with anonymous accounts, and without them.
     latest: [OnceCell<String>; 2],
 }
@@ -99,9 +104,29 @@ fn with_facts<T>(name: &BenchmarkName, work: impl FnOnce(&SourceFacts) -> T) -> 
     let analyze = || SourceFacts {
         may_be_stored: layout::has_bracket_counts(name) && reports_each_change(name, source),
         id,
+        planner_settings: name.settings_for_many(),
+        edges: OnceCell::new(),
         latest: Default::default(),
     };
     work(&FACTS.with(|known| known.get(source, analyze)))
+}
+
+/// Like [`option::edges`], but cached.
+pub fn edges(name: &BenchmarkName, value: &str) -> Option<Edges> {
+    with_facts(name, |facts| {
+        let parse = || option::edges(name, value);
+        let (known, edges) = facts.edges.get_or_init(|| (value.to_owned(), parse()));
+        if known == value {
+            edges.clone()
+        } else {
+            parse()
+        }
+    })
+}
+
+/// Like [`BenchmarkName::settings_for_many`], but cached.
+pub fn planner_settings(name: &BenchmarkName) -> &'static [Setting<'static>] {
+    with_facts(name, |facts| facts.planner_settings)
 }
 
 /// Checks that a person's rows in `source` change only through writes whose triggers report that

@@ -192,7 +192,7 @@ impl BracketView {
             failure.rethrow();
         }
 
-        // Only planning finds that a dimension's type, such as `xid`, cannot be sorted.
+        // Only planning finds that some types, such as `xid` and `money`, cannot be grouped together.
         query::is_true(&format!("SELECT true FROM {view} LIMIT 0"), &[]);
 
         match former {

@@ -19,7 +19,7 @@ use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::objects::options::period;
 use crate::engines::benchmark::objects::statements as sql;
 use crate::engines::benchmark::over_view::{PersonView, failure};
-use crate::engines::benchmark::setup::definition;
+use crate::engines::benchmark::setup::{definition, transition};
 use crate::error::{self, brackets as errors};
 use crate::pg::query;
 use pgrx::PgLogLevel;
@@ -70,6 +70,7 @@ fn switch_to_brackets(name: &BenchmarkName, edges: &str) {
     let had_brackets = cooldown::end_for_everybody(name, CooldownCause::Brackets);
     option::admit(name, edges, had_brackets.then_some(edges));
     if unread::contains(name) {
+        transition::require_latest_people(name);
         query::execute_ddl(&name.sql(DISCARD_UNREAD));
     }
     cooldown::suppress_all_blocks(name);

@@ -103,7 +103,8 @@ pub fn create(
         }
         let schemas = || tenant::schemas(name.oid(SOURCE), triggers::tables(&name));
         let former_schemas = (exists && is_unqualified).then(|| with_settings(schemas));
-        let gains_series = definition.has_series && !name.has_series();
+        let gains_series =
+            definition.has_series && definition.period.is_none() && !name.has_series();
         with_settings(|| {
             if !exists {
                 query::execute_ddl(&name.sql(&fill_placeholder(

@@ -257,19 +257,25 @@ impl BenchmarkName {
         }
     }
 
-    /// Runs `work`, which reads `<consenting>` for many people. The planner expects few rows from a
-    /// consent view with `row_number() = 1`, and a nested loop would compute it for each person.
+    /// Runs `work`, which reads `<consenting>` for many people.
     pub fn read_many<T>(&self, work: impl FnOnce() -> T) -> T {
+        pg::context::with_settings(self.settings_for_many(), work)
+    }
+
+    /// The planner expects few rows from a consent view with `row_number() = 1`, and a nested loop
+    /// would compute it for each person.
+    pub fn settings_for_many(&self) -> &'static [pg::context::Setting<'static>] {
         let combines_rows = |consent: ConsentRelation| {
             let views = || rewrite::relations_of_view(consent.relation.oid);
             consent.is_view()
                 && !consent.is_in_source_row
                 && query::is_true(COMBINES_ROWS, &[views().into()])
         };
-        if !self.consent().is_some_and(combines_rows) {
-            return work();
+        if self.consent().is_some_and(combines_rows) {
+            &[pg::context::NO_NESTED_LOOP]
+        } else {
+            &[]
         }
-        pg::context::with_settings(&[pg::context::NO_NESTED_LOOP], work)
     }
 
     /// Describes the one row that has all of a person's data, if the benchmark still has the form

@@ -1,18 +1,20 @@
-//! Computes the groups and the histograms of a benchmark with the option `brackets`, which uses only
+//! Computes the groups of a benchmark with the option `brackets`, which uses only
 //! the *bracket* of each value, such as 40,000 to 50,000.
 
 use super::group::{GroupStatistics, HiddenReason, JudgedGroup};
 use super::sums::LabelTexts;
 use crate::engines::benchmark::arithmetic::brackets::BracketCounts;
+use crate::engines::benchmark::arithmetic::labels::MOST_DIMENSIONS;
 use crate::engines::benchmark::arithmetic::statistics::Histogram;
 use crate::engines::benchmark::brackets::source::SourceBrackets;
-use std::collections::{BTreeMap, BTreeSet};
+use rustc_hash::FxHashMap;
 
 /// What decides whether the statistics of a group are shown.
 pub struct BracketRules {
     pub k: i64,
     pub min_coverage: f64,
     pub has_range: bool,
+    pub has_series: bool,
 }
 
 #[derive(Default)]
@@ -23,17 +25,21 @@ struct GroupCounts {
     outside_range: i64,
 }
 
-/// Returns each group of at least k people. `groups_of` lists the groups in which a label counts.
-pub fn groups(
-    source: &SourceBrackets,
-    rules: &BracketRules,
-    groups_of: impl Fn(&LabelTexts) -> BTreeSet<LabelTexts>,
-) -> Vec<JudgedGroup> {
-    let mut groups: BTreeMap<LabelTexts, GroupCounts> = BTreeMap::new();
-    for counted in source.count() {
+/// A group's series and dimension values, which are borrowed because a read builds thousands.
+type GroupKey<'a> = [Option<&'a str>; MOST_DIMENSIONS + 1];
+
+/// Returns each group of at least k people.
+pub fn groups(source: &SourceBrackets, rules: &BracketRules) -> Vec<JudgedGroup> {
+    let all = source.count();
+    let (Some(edges), Some(first)) = (&source.edges, all.first()) else {
+        return Vec::new();
+    };
+
+    let mut groups: FxHashMap<GroupKey, GroupCounts> = FxHashMap::default();
+    for counted in &all {
         pgrx::check_for_interrupts();
-        for label in groups_of(&counted.dimensions) {
-            let group = groups.entry(label).or_default();
+        for key in groups_of(&counted.dimensions, rules.has_series) {
+            let group = groups.entry(key).or_default();
             group.missing += counted.tied;
             if counted.back_on.is_some() {
                 group.missing += counted.brackets.people();
@@ -44,12 +50,34 @@ pub fn groups(
         }
     }
 
-    let Some(edges) = &source.edges else {
-        return Vec::new();
-    };
     groups.retain(|_, group| group.brackets.people() + group.missing >= rules.k);
-    let judge = |(label, group): (_, GroupCounts)| group.judge(label, &edges.bounds, rules);
+    let judge = |(key, group): (GroupKey, GroupCounts)| {
+        let label = key.iter().take(first.dimensions.len());
+        let label = label.map(|value| value.map(str::to_owned)).collect();
+        group.judge(label, &edges.bounds, rules)
+    };
     groups.into_iter().map(judge).collect()
+}
+
+/// Returns the groups in which a label counts: one for each subset of its values, with its series.
+fn groups_of(label: &LabelTexts, has_series: bool) -> Vec<GroupKey<'_>> {
+    let mut groups = vec![GroupKey::default()];
+    for (index, value) in label.iter().enumerate() {
+        if value.is_none() {
+            continue;
+        }
+        // Each series has its own total, and there is none over all of them.
+        if has_series && index == 0 {
+            groups[0][0] = value.as_deref();
+            continue;
+        }
+        let without = groups.len();
+        groups.extend_from_within(..);
+        for group in &mut groups[without..] {
+            group[index] = value.as_deref();
+        }
+    }
+    groups
 }
 
 impl GroupCounts {

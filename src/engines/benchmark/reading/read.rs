@@ -124,8 +124,9 @@ impl PublishedBenchmark {
                     k: self.rules.k,
                     min_coverage: self.min_coverage,
                     has_range: self.rules.step.is_some(),
+                    has_series: self.has_series,
                 };
-                groups_in_brackets(brackets, &rules, |label| self.groups_of(label))
+                groups_in_brackets(brackets, &rules)
             }
             None => self.statistics_of_blocks(),
         };

@@ -6,6 +6,7 @@
 
 use super::series;
 use crate::engines::benchmark::arithmetic::statistics;
+use crate::engines::benchmark::brackets::option;
 use crate::engines::benchmark::changes::cooldown;
 use crate::engines::benchmark::objects::name::{BenchmarkName, fill_placeholder};
 use crate::engines::benchmark::objects::options;
@@ -118,6 +119,10 @@ impl BenchmarkDefinition<'_> {
             if cooldown::has_blocks(name) {
                 error::benchmark::new_definition(&name.view()).report(PgLogLevel::NOTICE);
             }
+            cooldown::suppress_all_blocks(name);
+        }
+        // Stored brackets can be read again, so their ids need not fit the new type.
+        if name.id_type() != id_type && option::value(name).is_some() {
             cooldown::suppress_all_blocks(name);
         }
         if self.has_series != name.has_series() {

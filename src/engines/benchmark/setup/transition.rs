@@ -20,10 +20,10 @@ use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 
-/// Reduces the people who may be published, and their groups, to one number. It omits the values,
-/// because a changed value may stay published anyway.
+/// Reduces the people who may be published, and their groups, to one number. It includes the values
+/// only for brackets ($1), because a block may keep a changed value anyway.
 const CHECKSUM: &str = "
-SELECT sum(hashtextextended(ROW(subject, dimensions)::text COLLATE \"C\", 0))::text FROM <consenting> AS source";
+SELECT sum(hashtextextended(ROW(subject, dimensions, CASE WHEN $1 THEN value END)::text COLLATE \"C\", 0))::text FROM <consenting> AS source";
 
 /// If `subject` replaces another column of the same target, checks whether their ids differ in any
 /// row. This overrules [`has_other_ids`], because the triggers move to a column that takes the name
@@ -83,7 +83,9 @@ pub fn require_latest_people(name: &BenchmarkName) {
     if !snapshot::is_repeatable_read() {
         return;
     }
-    let read = || attempt_unless_locked(|| query::value::<String>(&name.sql(CHECKSUM), &[]));
+    let has_brackets = [option::value(name).is_some().into()];
+    let read =
+        || attempt_unless_locked(|| query::value::<String>(&name.sql(CHECKSUM), &has_brackets));
     // `New` makes the transaction's last write visible.
     if name.read_many(|| Snapshot::New.run(|| read() != Snapshot::Latest.run(read))) {
         error::raise(error::benchmark::newer_people(&name.view()));
