@@ -31,5 +31,5 @@ SELECT test.fails($$SELECT compare('doubled')$$, '22023', 'several rows');
 
 ALTER TABLE metrics DROP CONSTRAINT metrics_pkey;
 \set said `psql -qX -c 'SELECT compare()' 2>&1`
-SELECT substring(:'said', 'HINT: +Run (.*)') \gexec
+SELECT substring(:'said', 'HINT: +Run ([^\n]*)') \gexec
 SELECT test.equal(compare(), '{"included": 420}', 'after the hint');
