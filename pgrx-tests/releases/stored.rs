@@ -20,6 +20,13 @@ const WITHOUT_DEFAULTS_OF_0_14_0: &str = "
     DROP TRIGGER community_core_options ON founders.irs_by_group;
     DROP TRIGGER community_core_options ON founders.irs_by_group_benchmark;";
 
+/// A founders site of 0.14.0 keeps its brackets of ten points, where a new one gets ninths.
+const WITH_TENTHS: &str = r#"
+    CREATE OR REPLACE TRIGGER community_core_options BEFORE DELETE ON founders.irs_by_group
+    EXECUTE FUNCTION community_core.stored_options('{"brackets":"on"}');
+    CREATE OR REPLACE TRIGGER community_core_options BEFORE TRUNCATE ON founders.irs_by_group_benchmark
+    EXECUTE FUNCTION community_core.stored_options('{"brackets":"on","published_edges":"{0,10,20,30,40,50,60,70,80,90,100}"}');"#;
+
 /// Since 0.14.0, `stored.sql` grants every routine to this role, which a fresh installation does not.
 const WITHOUT_OWN_GRANT: &str =
     "REVOKE EXECUTE ON ALL ROUTINES IN SCHEMA community_core FROM pg_monitor";
@@ -102,6 +109,9 @@ fn assert_opens_whole(version: &str, database: &Database, upgrade: &str) {
         let is_kept = "SELECT has_function_privilege('pg_monitor', 'community_core.account_deleted(uuid)', 'EXECUTE')::text";
         assert_eq!(texts(&mut client, is_kept), ["true"]);
         run(&mut client, WITHOUT_OWN_GRANT);
+    }
+    if version == "0.14.0" {
+        additions += WITH_TENTHS;
     }
     if version == "0.2.0" {
         additions += WITHOUT_DEFAULTS;
