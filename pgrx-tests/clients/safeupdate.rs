@@ -68,7 +68,8 @@ fn each_update_and_delete_of_a_refresh_and_of_the_modules_has_a_where() {
     let refresh = [
         "objects/statements.rs",
         "objects/layout.rs",
-        "changes/missed_withdrawals.rs",
+        "brackets/stored.rs",
+        "../../installer/releases/v0_6_0.rs",
     ]
     .map(|file| root.join("src/engines/benchmark").join(file));
     let paths = folders.chain(refresh);

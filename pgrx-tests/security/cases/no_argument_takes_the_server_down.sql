@@ -6,13 +6,16 @@ CREATE TABLE huge AS SELECT body AS text, ARRAY[body] AS texts, jsonb_build_obje
 FROM repeat('é a ', 20000000) AS body;
 CREATE TABLE usual (name text, type regtype, value text);
 INSERT INTO usual VALUES ('language', 'text', '''simple'''), ('rule', 'text', '''name'''), ('kind', 'text', '''own'''),
-    (NULL, 'text', '''a'''), (NULL, 'text[]', '''{Jo}'''), (NULL, 'regclass', '''notes''');
+    (NULL, 'text', '''a'''), (NULL, 'text[]', '''{Jo}'''), (NULL, 'regclass', '''notes'''),
+    (NULL, 'float8[]', '''{1}'''), (NULL, 'integer[]', '''{1}'''), (NULL, 'bigint[]', '''{1}''');
 CREATE VIEW calls AS
 SELECT format('SELECT count(*) FROM huge, LATERAL %s(%s) AS result', p.oid::regproc, (
            SELECT string_agg(format('(%s)::%s', CASE WHEN a.place <> large.place THEN coalesce(u.value, 'NULL')
                                                      WHEN a.type = 'text'::regtype THEN 'huge.text'
                                                      WHEN a.type = 'jsonb'::regtype THEN 'huge.document'
-                                                     WHEN a.type = 'text[]'::regtype THEN 'huge.texts' ELSE 'no value for this type' END,
+                                                     WHEN a.type = 'text[]'::regtype THEN 'huge.texts'
+                                                     WHEN a.type = ANY ('{float8[],integer[],bigint[]}'::regtype[])
+                                                     THEN 'array_fill(1, ''{3000000}'')' ELSE 'no value for this type' END,
                                     a.type::regtype), ', ' ORDER BY a.place)
            FROM unnest(p.proargtypes) WITH ORDINALITY AS a (type, place) LEFT JOIN LATERAL (
                SELECT value FROM usual WHERE type = a.type AND coalesce(name = p.proargnames[a.place], true)

@@ -22,6 +22,9 @@ use crate::text::template::substitute;
 use pgrx::pg_sys::{FLOAT4OID, FLOAT8OID, INT2OID, INT4OID, INT8OID, NUMERICOID};
 use pgrx::{AnyNumeric, Array, PgRelation, PgSqlErrorCode};
 
+/// More than the default edges have.
+const MOST_BRACKETS: usize = 1_000;
+
 struct BracketView {
     table: Table,
     is_integer: bool,
@@ -230,6 +233,13 @@ impl BracketView {
 /// Returns the average and the median of a group of the view. `numbers` lists its brackets in any
 /// order, and `people` their counts.
 pub fn statistics(bounds: &[f64], numbers: &[i32], people: &[i64]) -> Vec<Option<AnyNumeric>> {
+    // Every role may call this, and the counts are copied.
+    let longest = bounds.len().max(numbers.len()).max(people.len());
+    if longest > MOST_BRACKETS {
+        let unit = "elements";
+        error::raise(error::argument_too_large(longest, MOST_BRACKETS, unit));
+    }
+
     let numbers = numbers.iter().map(|number| *number as usize);
     let mut counts: Vec<_> = numbers.zip(people.iter().copied()).collect();
     counts.sort_unstable();
