@@ -121,7 +121,7 @@ pub fn store_default_edges(name: &BenchmarkName, chosen: Option<String>) {
 pub fn choose_default_edges(name: &BenchmarkName) {
     let (base_type, modifier) = value_type(name);
     // The modifier of `numeric` has the scale in its lowest 11 bits, as a signed number.
-    let scale = ((modifier - VARHDRSZ as i32) << 21) >> 21;
+    let scale = ((modifier - VARHDRSZ) << 21) >> 21;
     let is_whole = IdType::of(base_type) == Some(IdType::Integer)
         || base_type == NUMERICOID && modifier >= 0 && scale <= 1;
     let chosen = if is_whole {

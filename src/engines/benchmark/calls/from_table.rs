@@ -455,7 +455,7 @@ fn subject_with_period(relation: &PgRelation, name: &str, period: &Column) -> Co
     if !keys.iter().any(|key| key.is_subset(&both))
         && constraints::unique_index(table.oid, &[subject.number, period.number]).is_none()
     {
-        let columns = catalog::ident_list([&subject.name, &period.name].into_iter());
+        let columns = catalog::ident_list([&subject.name, &period.name]);
         error::raise(error::brackets::period_is_not_unique(
             &table.name.to_string(),
             &columns,
