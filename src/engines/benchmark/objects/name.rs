@@ -89,7 +89,7 @@ const WITHOUT_REFUSALS: &str = "
 /// has no join, and PostgreSQL still passes a condition on `subject` into both branches, provided
 /// that their types are equal. coalesce() keeps the planner from expecting a single refusal.
 const WITHOUT_REFUSALS_IN_ROW: &str = "
-(SELECT * FROM (
+(SELECT *<series_output> FROM (
     SELECT *, bool_and(enabled) OVER (PARTITION BY subject) AS consents FROM (
         SELECT subject, value, bucket, observed_at, dimensions, true AS enabled, false AS is_outside FROM <source> AS source
         UNION ALL SELECT person::<source_id>, NULL, NULL, NULL, NULL, false, false FROM <answers> AS answer WHERE NOT coalesce(enabled, true)
@@ -100,7 +100,7 @@ const COMBINES_ROWS: &str = "
 SELECT bool_or(ev_action::text ~ ':hasWindowFuncs true|:(group|distinct)Clause [(]') FROM pg_rewrite WHERE ev_class = ANY ($1)";
 
 /// Each placeholder with its SQL for a benchmark with series, and its SQL for one without.
-const SERIES_PLACEHOLDERS: [(&str, &str, &str); 5] = [
+const SERIES_PLACEHOLDERS: [(&str, &str, &str); 6] = [
     // The primary key of `<name>_people`.
     ("key", "subject, series", "subject"),
     ("identity", "subject::text || md5(series)", "subject::text"),
@@ -108,6 +108,11 @@ const SERIES_PLACEHOLDERS: [(&str, &str, &str); 5] = [
     // yields NULL.
     ("series", "1", "0"),
     ("series_name", "series", "NULL"),
+    (
+        "series_output",
+        ", dimensions[1] COLLATE \"C\" AS series",
+        "",
+    ),
     // A person has a row in `<name>_people` for each series. This selects the row for a block's
     // series, which is the first element of the block's `label`.
     ("in_series", "AND series = label[1]", ""),
@@ -252,19 +257,25 @@ impl BenchmarkName {
         }
     }
 
-    /// Runs `work`, which reads `<consenting>` for many people. The planner expects few rows from a
-    /// consent view with `row_number() = 1`, and a nested loop would compute it for each person.
+    /// Runs `work`, which reads `<consenting>` for many people.
     pub fn read_many<T>(&self, work: impl FnOnce() -> T) -> T {
+        pg::context::with_settings(self.settings_for_many(), work)
+    }
+
+    /// The planner expects few rows from a consent view with `row_number() = 1`, and a nested loop
+    /// would compute it for each person.
+    pub fn settings_for_many(&self) -> &'static [pg::context::Setting<'static>] {
         let combines_rows = |consent: ConsentRelation| {
             let views = || rewrite::relations_of_view(consent.relation.oid);
             consent.is_view()
                 && !consent.is_in_source_row
                 && query::is_true(COMBINES_ROWS, &[views().into()])
         };
-        if !self.consent().is_some_and(combines_rows) {
-            return work();
+        if self.consent().is_some_and(combines_rows) {
+            &[pg::context::NO_NESTED_LOOP]
+        } else {
+            &[]
         }
-        pg::context::with_settings(&[pg::context::NO_NESTED_LOOP], work)
     }
 
     /// Describes the one row that has all of a person's data, if the benchmark still has the form
