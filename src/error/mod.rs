@@ -4,7 +4,6 @@
 //! A function such as [`not_owner`] only builds a report. The caller passes it to [`raise`], or
 //! emits it as a warning or notice with `ErrorReport::report`.
 
-use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
 
 /// Defines a function that returns an `ErrorReport` for each entry of the form
@@ -17,7 +16,7 @@ macro_rules! errors {
        $message:literal, $hint:literal $(quoting $($quoted:ident),+)?;)*) => {$(
         $(#[$doc])*
         #[cold]
-        pub fn $name($($argument: $type),*) -> pgrx::pg_sys::panic::ErrorReport {
+        pub fn $name($($argument: $type),*) -> crate::error::ErrorReport {
             let hint = format!($hint $($(, $quoted = pgrx::spi::quote_literal($quoted))+)?);
             crate::error::report(pgrx::PgSqlErrorCode::$code, format!($message), hint)
         }
@@ -37,10 +36,13 @@ pub mod pair;
 pub mod person;
 pub mod protect;
 pub mod removal;
+mod report;
 pub mod retention;
 pub mod rollup;
 pub mod spaces;
 pub mod undo;
+
+pub use report::{ErrorReport, Violation};
 
 /// Raises the report as an ERROR. A trigger must use this: the `Err` of a `#[pg_trigger]` loses
 /// its SQLSTATE and hint.
@@ -56,7 +58,7 @@ pub fn report(
     message: impl Into<String>,
     hint: impl Into<String>,
 ) -> ErrorReport {
-    ErrorReport::new(code, message.into(), "community_core").set_hint(hint.into())
+    ErrorReport::new(code, message).set_hint(hint)
 }
 
 errors! {
@@ -159,6 +161,9 @@ errors! {
     invalid_trigger(trigger: &str, table: &str, reason: &str) ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED,
         "trigger {trigger} on {table} has invalid arguments: {reason}",
         "Drop the trigger, and repeat the call that configured its feature.";
+    outside_aggregate() ERRCODE_FEATURE_NOT_SUPPORTED,
+        "this function can only be called by its aggregate",
+        "Call the aggregate instead.";
     set_not_accepted() ERRCODE_FEATURE_NOT_SUPPORTED,
         "a set-returning function was called in a context that cannot accept a set",
         "Call the function in a FROM clause.";

@@ -6,7 +6,8 @@
 
 use crate::error::required;
 use crate::pg::limited::{Short, Start};
-use crate::pg::text_search::{Language, Query, Vector};
+use crate::pg::text_search::{Language, concatenate, parse_query, parse_vector, with_top_weight};
+use pgrx::datum::{TsQueryBuf, TsVectorBuf};
 use crate::pg::utf8::{self, Utf8};
 use crate::text::{excerpt, query, terms};
 use pgrx::prelude::*;
@@ -26,7 +27,7 @@ fn search_vector(
     title: Option<Document>,
     body: Option<Document>,
     has_names: default!(Option<bool>, false),
-) -> Vector {
+) -> TsVectorBuf {
     let language = Language::named(&required(language, "language"));
     let tokens = |text: Option<Document>, bytes| {
         text.map(|text| terms::document(&text, bytes))
@@ -41,9 +42,7 @@ fn search_vector(
     if !title.is_empty() && heading.is_empty() {
         heading = Language::named("simple").vector(&title);
     }
-    let words = heading
-        .with_top_weight()
-        .followed_by(language.vector(&body));
+    let words = concatenate(&with_top_weight(&heading), &language.vector(&body));
     if has_names != Some(true) {
         return words;
     }
@@ -54,11 +53,11 @@ fn search_vector(
     let names: Vec<_> = names
         .map(|(name, _)| format!("'{}{name}'", query::NAME_MARK))
         .collect();
-    words.followed_by(Vector::parse(&names.join(" ")))
+    concatenate(&words, &parse_vector(&names.join(" ")))
 }
 
 #[pg_extern(immutable, parallel_safe, strict, cost = 100)]
-fn search_query(language: Short, query: Search, has_names: default!(bool, false)) -> Option<Query> {
+fn search_query(language: Short, query: Search, has_names: default!(bool, false)) -> Option<TsQueryBuf> {
     let language = Language::named(&language);
     let simple = Language::named("simple");
     let text = query::write(
@@ -67,7 +66,7 @@ fn search_query(language: Short, query: Search, has_names: default!(bool, false)
         &|tokens| simple.lexemes(tokens),
         has_names,
     );
-    text.as_deref().map(Query::parse)
+    text.as_deref().map(parse_query)
 }
 
 #[pg_extern(immutable, parallel_safe, strict, cost = 1000)]

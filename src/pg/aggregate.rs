@@ -1,6 +1,7 @@
 //! Keeps the state of an aggregate that is written in Rust.
 
-use pgrx::prelude::*;
+use crate::error;
+use crate::pg::unwinding::holders::LeakedAtExit;
 use pgrx::{Internal, PgMemoryContexts, pg_sys};
 
 /// Passes the state of the calling aggregate to `work`. The first call creates it with
@@ -14,17 +15,13 @@ pub fn with_state<T: Default>(
     // SAFETY: PostgreSQL passes a valid call. It gives no memory context to a call outside of an
     // aggregate.
     if unsafe { pg_sys::AggCheckCallContext(call, &mut context) } == 0 {
-        ereport!(
-            ERROR,
-            PgSqlErrorCode::ERRCODE_FEATURE_NOT_SUPPORTED,
-            "this function can only be called by its aggregate"
-        );
+        error::raise(error::outside_aggregate());
     }
 
     // SAFETY: the context lives until the aggregate ends, and the state was made by this function:
     // SQL cannot make an argument of type internal.
     unsafe {
-        PgMemoryContexts::For(context).switch_to(|_| work(state.get_or_insert_default::<T>()));
+        PgMemoryContexts::For(context).switch_to(|_| work(state.get_or_insert_default::<LeakedAtExit<T>>()));
     }
     state
 }
@@ -32,5 +29,5 @@ pub fn with_state<T: Default>(
 /// Returns the state that [`with_state`] created, or `None` if the aggregate had no rows.
 pub fn state<T>(state: &Internal) -> Option<&T> {
     // SAFETY: SQL cannot make an argument of type internal, so `with_state` made this state.
-    unsafe { state.get::<T>() }
+    unsafe { state.get::<LeakedAtExit<T>>() }.map(|state| &**state)
 }

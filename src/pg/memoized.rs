@@ -2,6 +2,7 @@
 
 use crate::error;
 use crate::pg::catalog;
+use crate::pg::unwinding::holders::LeakedAtExit;
 use pgrx::prelude::*;
 use pgrx::{PgMemoryContexts, Uuid};
 use std::collections::HashMap;
@@ -30,9 +31,9 @@ pub fn evaluate(call: pg_sys::FunctionCallInfo, condition: pg_sys::Oid, key: Uui
         if (*site).fn_extra.is_null() && pg_sys::contain_var_clause((*site).fn_expr) {
             let memo = Memo::of(condition, (*site).fn_mcxt);
             let mut context = PgMemoryContexts::For((*site).fn_mcxt);
-            (*site).fn_extra = context.leak_and_drop_on_delete(memo).cast();
+            (*site).fn_extra = context.leak_and_drop_on_delete(LeakedAtExit::new(memo)).cast();
         }
-        match (*site).fn_extra.cast::<Memo>().as_mut() {
+        match (*site).fn_extra.cast::<LeakedAtExit<Memo>>().as_mut() {
             Some(memo) if memo.condition.fn_oid == condition => memo.result(key),
             _ => Memo::of(condition, pg_sys::CurrentMemoryContext).call(key),
         }

@@ -4,6 +4,7 @@
 
 use crate::pg::context::{self, SAFE_SEARCH_PATH, Setting, SettingsLevel};
 use crate::pg::unguarded;
+use crate::pg::unwinding::callbacks::Watch;
 use pgrx::pg_sys::{self, Oid};
 
 /// The settings for code that runs as an owner: `search_path = pg_catalog, pg_temp`.
@@ -64,6 +65,7 @@ impl<'a> RoleSwitch<'a> {
             caller_flags,
             settings: None,
             _restriction: restricts.then(|| SettingsLevel::open(false)),
+            _watch: Watch::begin(),
         };
 
         let mut flags = pg_sys::SECURITY_LOCAL_USERID_CHANGE | pg_sys::SECURITY_NOFORCE_RLS;
@@ -84,6 +86,8 @@ struct Switched {
     settings: Option<SettingsLevel>,
     /// In a security-restricted context, reverts every SET of the work when it is dropped.
     _restriction: Option<SettingsLevel>,
+    /// Hides the rows that PostgreSQL prints into errors with the privileges of the new role.
+    _watch: Watch,
 }
 
 impl Drop for Switched {

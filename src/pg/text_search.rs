@@ -1,19 +1,26 @@
 //! Calls PostgreSQL's stemmers, and makes `tsvector` and `tsquery` values.
 
 use crate::pg::catalog::quote_ident;
-use crate::pg::utf8::{self, result_type};
-use pgrx::{IntoDatum, direct_function_call_as_datum as call, pg_sys};
+use crate::pg::utf8;
+use pgrx::datum::{TsQueryBuf, TsVector, TsVectorBuf};
+use pgrx::{FromDatum, IntoDatum, pg_sys};
 use std::borrow::Cow;
 
 /// One of PostgreSQL's own text search configurations.
 #[derive(Clone, Copy)]
 pub struct Language(pg_sys::Oid);
 
-pub struct Vector(Option<pg_sys::Datum>);
-pub struct Query(Option<pg_sys::Datum>);
-
-result_type!(Vector, "tsvector", |vector| vector.0);
-result_type!(Query, "tsquery", |query| query.0);
+/// Calls a function of PostgreSQL that never returns NULL.
+///
+/// # Safety
+/// The function takes these arguments, and returns a `T`.
+unsafe fn call<T: FromDatum>(
+    function: unsafe fn(pg_sys::FunctionCallInfo) -> pg_sys::Datum,
+    arguments: &[Option<pg_sys::Datum>],
+) -> T {
+    // SAFETY: the caller guarantees the types.
+    unsafe { pgrx::direct_function_call(function, arguments) }.expect("the result is not NULL")
+}
 
 fn c_string(text: &str) -> Option<pg_sys::Datum> {
     Some(utf8::to_server(text).into())
@@ -40,9 +47,7 @@ impl Language {
     pub fn named(name: &str) -> Language {
         let name = c_string(&format!("pg_catalog.{}", quote_ident(name)));
         // SAFETY: regconfigin takes a C string and returns an OID.
-        Language(
-            unsafe { pgrx::direct_function_call(pg_sys::regconfigin, &[name]) }.unwrap_or_default(),
-        )
+        Language(unsafe { call(pg_sys::regconfigin, &[name]) })
     }
 
     /// Returns the lexemes with their positions.
@@ -75,38 +80,33 @@ impl Language {
         }
     }
 
-    pub fn vector(self, tokens: &str) -> Vector {
+    pub fn vector(self, tokens: &str) -> TsVectorBuf {
         let arguments = [self.0.into_datum(), storable(tokens).as_ref().into_datum()];
         // SAFETY: the function takes a configuration and a text.
-        Vector(unsafe { call(pg_sys::to_tsvector_byid, &arguments) })
+        unsafe { call(pg_sys::to_tsvector_byid, &arguments) }
     }
 }
 
-impl Vector {
-    pub fn parse(text: &str) -> Vector {
-        // SAFETY: the function takes a C string.
-        Vector(unsafe { call(pg_sys::tsvectorin, &[c_string(text)]) })
-    }
+// pgrx's own parsers would replace PostgreSQL's error, and need a database in UTF-8.
 
-    pub fn is_empty(&self) -> bool {
-        // SAFETY: the function takes a tsvector and returns an integer.
-        unsafe { pgrx::direct_function_call::<i32>(pg_sys::tsvector_length, &[self.0]) == Some(0) }
-    }
-
-    pub fn with_top_weight(self) -> Vector {
-        // SAFETY: the function takes a tsvector and a "char".
-        Vector(unsafe { call(pg_sys::tsvector_setweight, &[self.0, Some(b'A'.into())]) })
-    }
-
-    pub fn followed_by(self, other: Vector) -> Vector {
-        // SAFETY: the function takes two tsvectors.
-        Vector(unsafe { call(pg_sys::tsvector_concat, &[self.0, other.0]) })
-    }
+pub fn parse_vector(text: &str) -> TsVectorBuf {
+    // SAFETY: the function takes a C string.
+    unsafe { call(pg_sys::tsvectorin, &[c_string(text)]) }
 }
 
-impl Query {
-    pub fn parse(text: &str) -> Query {
-        // SAFETY: the function takes a C string.
-        Query(unsafe { call(pg_sys::tsqueryin, &[c_string(text)]) })
-    }
+pub fn parse_query(text: &str) -> TsQueryBuf {
+    // SAFETY: the function takes a C string.
+    unsafe { call(pg_sys::tsqueryin, &[c_string(text)]) }
+}
+
+pub fn with_top_weight(vector: &TsVector) -> TsVectorBuf {
+    let arguments = [Some(vector.as_varlena_ptr().into()), Some(b'A'.into())];
+    // SAFETY: the function takes a tsvector, which it copies, and a "char".
+    unsafe { call(pg_sys::tsvector_setweight, &arguments) }
+}
+
+pub fn concatenate(first: &TsVector, second: &TsVector) -> TsVectorBuf {
+    let arguments = [first, second].map(|vector| Some(vector.as_varlena_ptr().into()));
+    // SAFETY: the function takes two tsvectors. It frees only copies that it has made of them.
+    unsafe { call(pg_sys::tsvector_concat, &arguments) }
 }

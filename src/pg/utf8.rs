@@ -1,6 +1,9 @@
 //! Passes text between Rust and a database of any encoding. pgrx's own strings need a database in
 //! UTF-8.
 
+use crate::pg::sql_type::sql_type;
+use pgrx::callconv::{BoxRet, FcInfo};
+use pgrx::pgrx_sql_entity_graph::metadata::*;
 use pgrx::pg_sys::{self, AsPgCStr, pg_enc};
 use pgrx::{FromDatum, IntoDatum};
 use std::ffi::{CStr, c_char};
@@ -74,36 +77,15 @@ impl IntoDatum for Utf8 {
     }
 }
 
-/// Lets SQL functions return a type. `$datum` makes a datum of the SQL type from a value.
-macro_rules! result_type {
-    ($type:ident, $sql:literal, $datum:expr) => {
-        const _: () = {
-            use crate::pg::sql_type::sql_type;
-            use pgrx::callconv::{BoxRet, FcInfo};
-            use pgrx::pgrx_sql_entity_graph::metadata::*;
-
-            // SAFETY: the datum has the declared SQL type.
-            unsafe impl BoxRet for $type {
-                unsafe fn box_into<'fcx>(
-                    self,
-                    call: &mut FcInfo<'fcx>,
-                ) -> pgrx::datum::Datum<'fcx> {
-                    let datum: fn($type) -> Option<pg_sys::Datum> = $datum;
-                    match datum(self) {
-                        // SAFETY: `$datum` returns a datum of the declared type `$sql`.
-                        Some(datum) => unsafe { call.return_raw_datum(datum) },
-                        None => call.return_null(),
-                    }
-                }
-            }
-
-            // SAFETY: `box_into` returns a datum of the SQL type `$sql`, which is declared here.
-            unsafe impl SqlTranslatable for $type {
-                sql_type!($type, $sql);
-            }
-        };
-    };
+// SAFETY: the datum is a text, as `SqlTranslatable` declares below.
+unsafe impl BoxRet for Utf8 {
+    unsafe fn box_into<'fcx>(self, call: &mut FcInfo<'fcx>) -> pgrx::datum::Datum<'fcx> {
+        // SAFETY: `into_datum` returns a text.
+        unsafe { call.return_optional_datum(self.into_datum()) }
+    }
 }
-pub(crate) use result_type;
 
-result_type!(Utf8, "text", Utf8::into_datum);
+// SAFETY: `box_into` returns a text.
+unsafe impl SqlTranslatable for Utf8 {
+    sql_type!(Utf8, "text");
+}

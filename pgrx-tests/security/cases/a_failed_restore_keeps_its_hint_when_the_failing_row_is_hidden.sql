@@ -23,4 +23,4 @@ GRANT SELECT ON audit_log TO authenticated;
 GRANT USAGE ON SCHEMA community_core TO authenticated;
 GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA community_core TO authenticated;
 SET ROLE authenticated;
-SELECT test.equal(ARRAY[name, detail, hint], ARRAY['hall_full', '', :'advice']) FROM failure();
+SELECT test.equal(ARRAY[name, detail, hint], ARRAY['hall_full', 'The failing row is shown only in the server''s log.', :'advice']) FROM failure();

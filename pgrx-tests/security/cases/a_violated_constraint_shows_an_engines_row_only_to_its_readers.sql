@@ -5,6 +5,8 @@ BEGIN
 EXCEPTION WHEN OTHERS THEN
     GET STACKED DIAGNOSTICS state = RETURNED_SQLSTATE, name = CONSTRAINT_NAME, detail = PG_EXCEPTION_DETAIL;
 END $$;
+CREATE FUNCTION hidden(state text, name text) RETURNS text
+RETURN ROW(state, name, 'The failing row is shown only in the server''s log.')::text;
 CREATE TABLE halls (id int PRIMARY KEY, api_key text, sold int DEFAULT 0 CONSTRAINT hall_full CHECK (sold <= 2)) PARTITION BY LIST (id);
 CREATE TABLE all_halls PARTITION OF halls DEFAULT;
 CREATE TABLE shows (id int PRIMARY KEY, hall_id int REFERENCES halls, door text, sold int DEFAULT 0 CONSTRAINT sold_out CHECK (sold <= 3));
@@ -22,9 +24,9 @@ GRANT SELECT ON shows, halls TO authenticated;
 GRANT SELECT (id, sold) ON shows TO anon;
 
 SET ROLE anon;
-SELECT test.equal(r::text, '(23514,sold_out,"")') FROM show_is_full r;
-SELECT test.equal(r::text, '(23514,hall_full,"")', 'two levels up') FROM hall_is_full r;
-SELECT test.equal(refusal('INSERT INTO tickets VALUES (1), (2)')::text, '(23505,one_door,"")');
+SELECT test.equal(r::text, hidden('23514', 'sold_out')) FROM show_is_full r;
+SELECT test.equal(r::text, hidden('23514', 'hall_full'), 'two levels up') FROM hall_is_full r;
+SELECT test.equal(refusal('INSERT INTO tickets VALUES (1), (2)')::text, hidden('23505', 'one_door'));
 SET ROLE authenticated;
 SELECT test.holds(detail ~ 'walnut', 'a reader keeps the detail') FROM show_is_full;
 SELECT test.holds(detail ~ 'chestnut', 'also that of a partition') FROM hall_is_full;
@@ -32,7 +34,7 @@ RESET ROLE;
 ALTER TABLE shows ENABLE ROW LEVEL SECURITY;
 SELECT test.holds(detail ~ 'walnut') FROM show_is_full;
 SET ROLE authenticated;
-SELECT test.equal(detail, '', 'row security hides it') FROM show_is_full;
+SELECT test.equal(r::text, hidden('23514', 'sold_out'), 'row security hides it') FROM show_is_full r;
 RESET ROLE;
 
 SELECT community_core.create_rollup('shows', 'sold', 'count(*)', 'tickets', at_commit => true);
@@ -45,8 +47,8 @@ GRANT INSERT (id) ON notes TO anon;
 SELECT community_core.audit_changes('notes');
 ALTER TABLE audit_log ADD CONSTRAINT closed CHECK (false) NOT VALID;
 SET ROLE anon;
-SELECT test.equal(refusal('INSERT INTO notes VALUES (1)')::text, '(23514,closed,"")');
-SELECT test.equal(refusal('INSERT INTO notes VALUES (1), (2)')::text, '(23514,closed,"")');
+SELECT test.equal(refusal('INSERT INTO notes VALUES (1)')::text, hidden('23514', 'closed'));
+SELECT test.equal(refusal('INSERT INTO notes VALUES (1), (2)')::text, hidden('23514', 'closed'));
 RESET ROLE;
 
 CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql

@@ -4,13 +4,12 @@
 //! It reads the table's current constraints, so if the application adds a value to that list, the
 //! trigger accepts it too.
 
+use super::refusal::refuse;
 use super::clause::{self, Clause};
 use super::spec::Sentences;
 use crate::attachment::argument;
-use crate::error;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, columns, triggers};
-use crate::pg::refusal::{Refusal, Verdict};
 use crate::pg::rows::check::CheckConstraint;
 use crate::pg::rows::row::TriggerTuple;
 use crate::pg::rows::value::MeasuredColumn;
@@ -105,7 +104,7 @@ pub fn explain<'a>(
     trigger: &'a PgTrigger<'a>,
     old: Option<TriggerTuple<'a>>,
     new: TriggerTuple<'a>,
-) -> Verdict<'a> {
+) -> TriggerTuple<'a> {
     let identity = catalog::trigger_identity(trigger);
     let table = &identity.relation;
     let read = || CheckedTable {
@@ -130,18 +129,12 @@ pub fn explain<'a>(
             && !constraint.check.passes(trigger)
     });
 
-    match broken {
-        Some(broken) if !violates_not_null(table, &new) => Err(Refusal {
-            report: error::input::refused(
-                &broken.column,
-                &catalog::qualified_name(table),
-                &broken.requirement,
-            ),
-            column: broken.column.clone(),
-            constraint: broken.name.clone(),
-        }),
-        _ => Ok(new),
+    if let Some(broken) = broken
+        && !violates_not_null(table, &new)
+    {
+        refuse(table, &broken.column, &broken.name, &broken.requirement);
     }
+    new
 }
 
 impl Constraint {

@@ -17,6 +17,7 @@ mod feature;
 pub mod findings;
 mod quota;
 pub mod quota_settings;
+mod refusal;
 mod rule;
 mod signup;
 pub mod spec;
@@ -28,7 +29,7 @@ use crate::pg::arguments::{Document, Regclass};
 use crate::pg::catalog;
 use crate::pg::limited::{Long, Short};
 use crate::pg::query::Snapshot;
-use crate::pg::refusal::refusing_trigger;
+use crate::pg::rows::row_trigger::row_trigger;
 use crate::pg::utf8::Utf8;
 use crate::text::clean;
 use pgrx::AllocatedByPostgres;
@@ -116,8 +117,8 @@ fn count_quota<'a>(
     Ok(None)
 }
 
-refusing_trigger!(apply_value_rules, values::apply);
-refusing_trigger!(explain_checks, checks::explain);
+row_trigger!(apply_value_rules, values::apply);
+row_trigger!(explain_checks, checks::explain);
 
 extension_sql_file!(
     "../../../sql/extension/input.sql",

@@ -1,13 +1,13 @@
 //! The BEFORE trigger that applies value rules, such as `email` or `text 500`. It normalizes new
 //! and changed values, and rejects invalid ones.
 
+use super::refusal::refuse;
 use super::rule::ValueRule;
 use super::spec::ValueRules;
 use crate::attachment::{argument, upsert};
 use crate::error;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{Column, column_value, lookup, triggers};
-use crate::pg::refusal::{Refusal, Verdict};
 use crate::pg::rows::partition_move;
 use crate::pg::rows::row::TriggerTuple;
 use crate::pg::rows::value::MeasuredColumn;
@@ -59,7 +59,7 @@ pub fn apply<'a>(
     trigger: &'a PgTrigger<'a>,
     old: Option<TriggerTuple<'a>>,
     mut new: TriggerTuple<'a>,
-) -> Verdict<'a> {
+) -> TriggerTuple<'a> {
     let identity = catalog::trigger_identity(trigger);
     let table = &identity.relation;
     let read = || TableRules {
@@ -70,7 +70,7 @@ pub fn apply<'a>(
     let known = CACHE.with(|cache| cache.get(identity.oid, read));
     // The row's changed values were validated in the partition that it has left.
     if partition_move::is_arriving(trigger, known.origin) {
-        return Ok(new);
+        return new;
     }
 
     let kept_keys = match old {
@@ -120,15 +120,11 @@ pub fn apply<'a>(
     }
     for (column, requirement) in invalid {
         if !is_exempt(column, &new) {
-            let table_name = catalog::qualified_name(table);
-            return Err(Refusal {
-                report: error::input::refused(&column.name, &table_name, &requirement),
-                constraint: format!("{}_{}_check", table.name(), column.name),
-                column: column.name.clone(),
-            });
+            let constraint = format!("{}_{}_check", table.name(), column.name);
+            refuse(table, &column.name, &constraint, &requirement);
         }
     }
-    Ok(new)
+    new
 }
 
 /// Raises an error if `new` would be inserted with a client's value in one of the protected `keys`.

@@ -95,7 +95,7 @@ pub fn open(table: pg_sys::Oid) -> PgRelation {
 /// lock.
 pub fn try_open(oid: pg_sys::Oid, lock: pg_sys::LOCKMODE) -> Option<PgRelation> {
     // SAFETY: any OID is acceptable. The first lock keeps the relation from being dropped until the
-    // second is taken, which PgRelation gives back when it is dropped.
+    // second is taken, which the result gives back when it is dropped.
     unsafe {
         let first = pg_sys::try_relation_open(oid, lock);
         first.as_ref()?;

@@ -6,6 +6,7 @@ use super::record::{self, Receiver, Record};
 use super::snapshot::{self, Snapshot};
 use crate::error;
 use crate::pg::context::{self, SAFE_SEARCH_PATH, SettingsLevel, with_variable};
+use crate::pg::unwinding::callbacks::Watch;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{self, Datum, Oid, SPIExecuteOptions};
 use pgrx::spi::{self, Spi};
@@ -36,7 +37,15 @@ pub struct Connection(());
 /// Runs `work` in a new connection. Its end frees what `work` has allocated in PostgreSQL's memory,
 /// such as the arguments of queries.
 pub fn connect<T>(work: impl FnOnce(&Connection) -> T) -> T {
-    Spi::connect_mut(|_| work(&Connection(())))
+    let _watch = Watch::begin();
+    // SAFETY: `work` closes the connections that it opens. After an ERROR, another connection can
+    // be current, so the abort must close this one.
+    unsafe {
+        pg_sys::SPI_connect();
+        let result = work(&Connection(()));
+        pg_sys::SPI_finish();
+        result
+    }
 }
 
 impl Connection {

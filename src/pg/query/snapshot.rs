@@ -11,6 +11,8 @@
 //! `scripts/check-house` reports an entry point without that line.
 
 use crate::pg::unguarded;
+use crate::pg::unwinding::callbacks::Watch;
+use crate::pg::unwinding::holders::LeakedAtExit;
 use pgrx::pg_sys;
 use std::cell::Cell;
 
@@ -64,6 +66,7 @@ impl Snapshot {
         SnapshotScope {
             was_per_query: IS_PER_QUERY.replace(is_per_query),
             has_pushed,
+            _watch: Watch::begin(),
         }
     }
 
@@ -75,7 +78,8 @@ impl Snapshot {
 
     /// Computes each item in this mode. PostgreSQL fetches the rows of a set-returning function
     /// after the function's own scope has ended.
-    pub fn iterate<I: Iterator>(self, mut items: I) -> impl Iterator<Item = I::Item> {
+    pub fn iterate<I: Iterator>(self, items: I) -> impl Iterator<Item = I::Item> {
+        let mut items = LeakedAtExit::new(items);
         std::iter::from_fn(move || self.run(|| items.next()))
     }
 }
@@ -110,6 +114,7 @@ impl WriteMark {
         let _snapshot = SnapshotScope {
             was_per_query: IS_PER_QUERY.replace(false),
             has_pushed: true,
+            _watch: Watch::begin(),
         };
         work()
     }
@@ -120,6 +125,8 @@ impl WriteMark {
 pub struct SnapshotScope {
     was_per_query: bool,
     has_pushed: bool,
+    /// Each SQL function that may run queries enters a mode, so this covers all of its work.
+    _watch: Watch,
 }
 
 impl Drop for SnapshotScope {

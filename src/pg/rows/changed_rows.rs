@@ -8,12 +8,12 @@ use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::rows::transition_tables::{read_values, start_reading};
 use crate::pg::rows::varlena_bytes;
 use crate::pg::unguarded;
+use crate::pg::unwinding::holders::LeftToAbort;
 use pgrx::PgMemoryContexts;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::Datum;
 use pgrx::prelude::*;
 use std::ffi::CStr;
-use std::mem::ManuallyDrop;
 use std::ptr::null_mut;
 
 #[derive(Clone, Copy, PartialEq)]
@@ -56,9 +56,8 @@ pub fn each_changed_row(
         let count = counts.min().unwrap_or(0);
 
         // Several rows get a memory context that is reset after each. A single row uses the
-        // trigger's. After an ERROR, PostgreSQL deletes the new context with its parent, so Rust
-        // must not drop it.
-        let mut of_row = ManuallyDrop::new(
+        // trigger's.
+        let mut of_row = LeftToAbort::new(
             (count > 1).then(|| PgMemoryContexts::new("community_core changed row")),
         );
         for _ in 0..count {
@@ -78,7 +77,6 @@ pub fn each_changed_row(
         for &(_, _, slot) in readers.iter().flatten() {
             pg_sys::ExecDropSingleTupleTableSlot(slot);
         }
-        drop(ManuallyDrop::into_inner(of_row));
     }
 }
 

@@ -81,8 +81,10 @@ impl DefaultEvaluator {
 
 impl Drop for DefaultEvaluator {
     fn drop(&mut self) {
-        // SAFETY: made by `new`, freed once.
-        unsafe { pg_sys::FreeExecutorState(self.0) }
+        if !std::thread::panicking() {
+            // SAFETY: made by `new`, freed once. After an ERROR, the abort frees its memory.
+            unsafe { pg_sys::FreeExecutorState(self.0) }
+        }
     }
 }
 

@@ -6,6 +6,7 @@
 //! `a_history_is_returned_in_every_position_of_a_query`.
 
 use crate::error;
+use crate::pg::unwinding::holders::LeftToAbort;
 use pgrx::callconv::RetAbi;
 use pgrx::pg_sys::SetFunctionReturnMode::{SFRM_Materialize, SFRM_Materialize_Random};
 use pgrx::pgrx_sql_entity_graph::metadata::{
@@ -46,7 +47,7 @@ unsafe impl<Row: IntoHeapTuple> RetAbi for TableIterator<'_, Row> {
             };
 
             let is_scrollable = result.allowedModes & SFRM_Materialize_Random as i32 != 0;
-            let mut of_row = PgMemoryContexts::new("community_core returned row");
+            let mut of_row = LeftToAbort::new(PgMemoryContexts::new("community_core returned row"));
             let caller = pg_sys::MemoryContextSwitchTo((*result.econtext).ecxt_per_query_memory);
             result.returnMode = SFRM_Materialize;
             result.setResult =

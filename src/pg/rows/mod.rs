@@ -25,6 +25,7 @@ pub mod referential_action;
 pub mod reused_key;
 pub mod row;
 pub mod row_set;
+pub mod row_trigger;
 pub mod sent_rows;
 pub mod spool;
 pub mod stored_jsonb;

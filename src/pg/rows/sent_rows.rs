@@ -2,6 +2,7 @@
 
 use crate::pg::rows::transition_tables::{read_values, start_reading};
 use crate::pg::rows::{jsonb_format, varlena_bytes};
+use crate::pg::unwinding::holders::LeftToAbort;
 use pgrx::PgMemoryContexts;
 use pgrx::prelude::*;
 use std::borrow::Cow;
@@ -51,7 +52,7 @@ pub fn each_new_row(
         return;
     }
 
-    let mut of_row = PgMemoryContexts::new("community_core sent row");
+    let mut of_row = LeftToAbort::new(PgMemoryContexts::new("community_core sent row"));
     // SAFETY: the transition table holds rows of the trigger's relation, and other readers have
     // pointers of their own. The bytes live in the slot or in `of_row`, which is reset after `read`
     // has dropped them.

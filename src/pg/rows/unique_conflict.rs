@@ -8,19 +8,9 @@
 use super::row::{StoredColumn, TriggerTuple, is_same};
 use crate::pg::query::record;
 use crate::pg::trees::tree;
-use pgrx::pg_sys::ffi::pg_guard_ffi_boundary;
 use pgrx::{PgRelation, pg_sys};
 use std::iter::zip;
 use std::ptr::null_mut;
-
-unsafe extern "C-unwind" {
-    fn ExecComputeStoredGenerated(
-        target: *mut pg_sys::ResultRelInfo,
-        state: *mut pg_sys::EState,
-        row: *mut pg_sys::TupleTableSlot,
-        command: pg_sys::CmdType::Type,
-    );
-}
 
 const MAX_KEYS: usize = pg_sys::INDEX_MAX_KEYS as usize;
 
@@ -96,9 +86,8 @@ pub fn find(new: &TriggerTuple, wanted: ConflictSearch) -> Vec<Conflict> {
         if constraints.is_some_and(|constraints| constraints.has_generated_stored) {
             let mut target = pg_sys::ResultRelInfo::default();
             pg_sys::InitResultRelInfo(&mut target, table, 0, null_mut(), 0);
-            pg_guard_ffi_boundary(|| {
-                ExecComputeStoredGenerated(&mut target, state, slot, pg_sys::CmdType::CMD_INSERT)
-            });
+            let command = pg_sys::CmdType::CMD_INSERT;
+            pg_sys::ExecComputeStoredGenerated(&mut target, state, slot, command);
         }
 
         // The INSERT holds this lock on each index already.

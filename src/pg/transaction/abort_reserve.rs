@@ -41,7 +41,7 @@ pub fn refill() {
 }
 
 /// Frees the reserve, unless as much memory is available without it.
-fn make_room() {
+pub(in crate::pg) fn make_room() {
     let mut room = allocate();
     if room.is_null() {
         room = RESERVE.swap(null_mut(), Relaxed);

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 static TIMER: Timer = Timer::new(cancel);
 
-extern "C" fn cancel() {
+extern "C-unwind" fn cancel() {
     TIMER.cancel();
 }
 

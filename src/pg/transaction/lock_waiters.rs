@@ -76,7 +76,7 @@ fn is_same(one: &LOCKTAG, other: &LOCKTAG) -> bool {
 /// Cancels the work if another session has waited `deadlock_timeout` for one of our locks. This
 /// runs in a signal handler, so it reads the lock table without locking it. An outdated value can
 /// only cause or delay a cancellation.
-extern "C" fn cancel_if_blocking() {
+extern "C-unwind" fn cancel_if_blocking() {
     // SAFETY: `HELD` is valid while the timer runs. `allProcs` has `allProcCount` elements, and
     // `waitLock` is NULL or points into the shared lock table. PostgreSQL never frees shared
     // memory, and all bit patterns of these fields are valid.

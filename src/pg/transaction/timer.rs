@@ -6,7 +6,7 @@
 //! `a_task_that_never_ends_is_cut_off_and_named_and_starves_no_other`.
 
 use crate::pg::transaction::subtransaction;
-use pgrx::pg_sys::ffi::pg_guard_ffi_boundary;
+use pgrx::pg_sys::TimeoutId;
 use pgrx::pg_sys::panic::CaughtError;
 use pgrx::prelude::*;
 use std::cell::Cell;
@@ -14,23 +14,14 @@ use std::ffi::c_int;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-unsafe extern "C-unwind" {
-    fn RegisterTimeout(id: c_int, handler: extern "C" fn()) -> c_int;
-    fn enable_timeout_every(id: c_int, first: pg_sys::TimestampTz, milliseconds: c_int);
-    fn disable_timeout(id: c_int, keep_indicator: bool);
-}
-
-/// Any number from `USER_TIMEOUT` on asks for a free timer. That constant is 12 or 13, by version.
-const ANY_FREE_TIMER: c_int = 16;
-
 pub struct Timer {
-    id: OnceLock<c_int>,
-    handler: extern "C" fn(),
+    id: OnceLock<TimeoutId::Type>,
+    handler: extern "C-unwind" fn(),
     has_cancelled: AtomicBool,
 }
 
 impl Timer {
-    pub const fn new(handler: extern "C" fn()) -> Timer {
+    pub const fn new(handler: extern "C-unwind" fn()) -> Timer {
         Timer {
             id: OnceLock::new(),
             handler,
@@ -81,21 +72,21 @@ impl Timer {
         })
     }
 
-    fn start(&self, first: pg_sys::TimestampTz, interval: c_int) -> c_int {
-        // SAFETY: the backend has initialized its timers, and the closures own nothing.
+    fn start(&self, first: pg_sys::TimestampTz, interval: c_int) -> TimeoutId::Type {
+        // SAFETY: the backend has initialized its timers. USER_TIMEOUT asks for a free one.
         unsafe {
-            let register = || RegisterTimeout(ANY_FREE_TIMER, self.handler);
-            let id = *self.id.get_or_init(|| pg_guard_ffi_boundary(register));
-            pg_guard_ffi_boundary(|| enable_timeout_every(id, first, interval));
+            let register = || pg_sys::RegisterTimeout(TimeoutId::USER_TIMEOUT, Some(self.handler));
+            let id = *self.id.get_or_init(register);
+            pg_sys::enable_timeout_every(id, first, interval);
             id
         }
     }
 
-    fn stop(&self, id: c_int) {
+    fn stop(&self, id: TimeoutId::Type) {
         // SAFETY: the timer is registered. If it fired after the work's last check, its request is
         // withdrawn.
         unsafe {
-            disable_timeout(id, false);
+            pg_sys::disable_timeout(id, false);
             if self.has_cancelled.load(Ordering::SeqCst) {
                 (&raw mut pg_sys::QueryCancelPending).write_volatile(0);
             }

@@ -4,10 +4,18 @@
 use super::nodes::is_a;
 use crate::error;
 use crate::pg::catalog::lookup::{RelationName, text};
+use crate::pg::unwinding::callbacks::without_position;
 use pgrx::pg_sys::{self, ColumnRef, Node, NodeTag, ParseNamespaceItem, ParseState};
 use pgrx::{PgList, pg_guard};
 use std::ffi::{CStr, c_void};
 use std::ptr::null_mut;
+
+/// Returns the raw parse trees of a query around a user's expression, as a list of `RawStmt`.
+pub(super) fn parse(sql: &CStr) -> *mut pg_sys::List {
+    let mode = pg_sys::RawParseMode::RAW_PARSE_DEFAULT;
+    // SAFETY: the text is NUL-terminated.
+    without_position(|| unsafe { pg_sys::raw_parser(sql.as_ptr(), mode) })
+}
 
 /// Analyzes a query over one table.
 ///
@@ -15,7 +23,7 @@ use std::ptr::null_mut;
 /// `statement` is the raw parse tree of `sql`.
 pub(super) unsafe fn analyze(statement: *mut pg_sys::RawStmt, sql: &CStr) -> *mut pg_sys::Query {
     // SAFETY: the caller passes the raw parse tree of `sql`. `set_up` ignores its NULL argument.
-    unsafe {
+    without_position(|| unsafe {
         pg_sys::parse_analyze_withcb(
             statement,
             sql.as_ptr(),
@@ -23,7 +31,7 @@ pub(super) unsafe fn analyze(statement: *mut pg_sys::RawStmt, sql: &CStr) -> *mu
             null_mut(),
             null_mut(),
         )
-    }
+    })
 }
 
 #[pg_guard]

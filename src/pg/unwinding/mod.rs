@@ -1,30 +1,21 @@
-//! Propagates a PostgreSQL ERROR through Rust frames without exposing a private row or raising a
-//! second error while unwinding.
+//! Carries a PostgreSQL ERROR through Rust frames.
 //!
-//! pgrx catches each ERROR of PostgreSQL, unwinds the Rust frames with a panic, and raises the
-//! ERROR again. The error may show a row that the client may not read ([`row_detail`]), catching it
-//! needs memory ([`catching`]), and destructors call PostgreSQL ([`destructors`]). pgrx has no hook
-//! for any of these.
+//! [`throw`] raises the extension's own errors through PostgreSQL. pgrx catches each ERROR, unwinds
+//! the Rust frames with a panic, and raises the ERROR again. Before that, PostgreSQL calls our
+//! [`callbacks`], which hide a row that the client may not read ([`row_detail`]), and free the
+//! memory that pgrx needs to catch an error.
 //!
-//! So `build.rs` passes `--wrap=f` to the linker for a few functions `f` of PostgreSQL. Each
-//! call of `f` in this library then reaches `__wrap_f`, and `__real_f` is PostgreSQL's function.
-//! Callers need no changes.
-//!
-//! An ERROR must therefore be caught by [`crate::pg::transaction::subtransaction`] only: its
-//! rollback releases what the destructors have left. Memory that outlives transactions goes through
-//! [`garbage`]. FATAL does not unwind at all, and [`reset_callbacks`] keeps it from running
-//! destructors.
+//! A destructor must not call PostgreSQL while the thread unwinds, or when FATAL ends the session.
+//! The types of [`holders`] skip it then. An ERROR must therefore be caught by
+//! [`crate::pg::transaction::subtransaction`] only, whose rollback releases what the destructors
+//! have left. Memory that outlives transactions goes through [`garbage`].
 
-// The linker of macOS has no `--wrap`.
-#[cfg(not(target_os = "macos"))]
-mod catching;
-#[cfg(not(target_os = "macos"))]
-mod destructors;
+pub(in crate::pg) mod callbacks;
 pub(in crate::pg) mod garbage;
-#[cfg(not(target_os = "macos"))]
-mod reset_callbacks;
-#[cfg(not(target_os = "macos"))]
+pub(in crate::pg) mod holders;
 mod row_detail;
+pub mod throw;
+pub mod violation_advice;
 
 /// Unwinds once, when the library is loaded. At the first panic, pgrx registers the destructor of a
 /// thread-local value, and glibc aborts the process if it has no memory for that. The first panic

@@ -6,79 +6,61 @@
 //! This is needed until PostgreSQL decides by the session's role. The test is
 //! `a_violated_constraint_shows_an_engines_row_only_to_its_readers`.
 
+use super::callbacks::with_current_error;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::unguarded;
 use pgrx::PgSqlErrorCode::{
     ERRCODE_INTEGRITY_CONSTRAINT_VIOLATION, ERRCODE_WITH_CHECK_OPTION_VIOLATION,
 };
-use pgrx::pg_sys::panic::pgrx_extern_c_guard;
-use pgrx::pg_sys::{self, ErrorData, MemoryContext, Oid};
-use std::ffi::{CStr, c_char};
-use std::ptr::{self, null_mut};
+use pgrx::pg_sys::ffi::pg_guard_ffi_boundary;
+use pgrx::pg_sys::{self, ErrorData, Oid};
+use std::ffi::{CStr, c_char, c_int};
 
-// These calls bypass pgrx's guard, which would turn their ERROR into a panic.
 unsafe extern "C-unwind" {
-    fn MemoryContextStrdup(memory: MemoryContext, text: *const c_char) -> *mut c_char;
-    fn ReThrowError(error: *mut ErrorData) -> !;
+    fn errdetail_internal(format: *const c_char, ...) -> c_int;
+    fn errdetail_log(format: *const c_char, ...) -> c_int;
 }
 
 /// The bits of an error code that hold its class.
-const CLASS: i32 = 0xfff;
+const CLASS: c_int = 0xfff;
 
-/// If the client may not read the row in `error`, raises the error again with that detail for the
-/// server's log only. Otherwise it returns.
-///
-/// Editing the copy would not be enough, because pgrx rethrows the original from PostgreSQL's error
-/// stack. The new error covers the original there, and pgrx catches it instead.
+const HIDDEN: &CStr = c"The failing row is shown only in the server's log.";
+
+/// If the client may not read the row in the error with this `code`, keeps that detail for the
+/// server's log only.
 ///
 /// # Safety
-/// `error` is a copy of the ERROR that was just caught, and an ERROR may jump over the caller.
-pub unsafe fn replace_if_private(error: &mut ErrorData) {
-    if error.detail.is_null() || !is_printed_as_owner(error) {
-        return;
-    }
-
-    // SAFETY: each text of an error is NULL or NUL-terminated. The catalog can be read: a
+/// The caller is an error context callback.
+pub unsafe fn hide_if_private(code: c_int) {
+    let is_violation = code & CLASS == ERRCODE_INTEGRITY_CONSTRAINT_VIOLATION as c_int
+        || code == ERRCODE_WITH_CHECK_OPTION_VIOLATION as c_int;
+    // SAFETY: the flag is that of `RoleSwitch`, which runs in a transaction. Each text of an error
+    // is NULL or NUL-terminated, and the two calls copy theirs. The catalog can be read: a
     // constraint fails with no buffer locked, since PostgreSQL reads the catalog itself to print
-    // the row. This frame owns nothing.
+    // the row.
     unsafe {
-        let name = |text: *mut c_char| text.as_ref().map_or(c"", |_| CStr::from_ptr(text));
-        let schema = name(error.schema_name);
-        let table = name(error.table_name);
-        if pgrx_extern_c_guard(|| may_client_read(schema, table)) {
+        if !is_violation || !unguarded::InNoForceRLSOperation() {
             return;
         }
-
-        error.detail_log = ptr::replace(&raw mut error.detail, null_mut());
-        // ReThrowError copies all other texts. These would be freed with pgrx's copy.
-        for text in [
-            &mut error.filename,
-            &mut error.funcname,
-            &mut error.domain,
-            &mut error.context_domain,
-            &mut error.message_id,
-        ] {
-            if !text.is_null() {
-                *text = MemoryContextStrdup(pg_sys::ErrorContext, *text);
+        with_current_error(|error| {
+            let name = |text: *mut c_char| text.as_ref().map_or(c"", |_| CStr::from_ptr(text));
+            if shows_row(error) && !may_client_read(name(error.schema_name), name(error.table_name))
+            {
+                pg_guard_ffi_boundary(|| errdetail_log(c"%s".as_ptr(), error.detail));
+                pg_guard_ffi_boundary(|| errdetail_internal(HIDDEN.as_ptr()));
             }
-        }
-        ReThrowError(error)
+        });
     }
 }
 
-/// Checks whether PostgreSQL has printed a row into an error under [`crate::pg::role_switch`]. The
-/// error was just caught, so the role is still that of its statement. The detail of a RAISE is the
-/// application's own choice.
-fn is_printed_as_owner(error: &ErrorData) -> bool {
-    let is_violation = error.sqlerrcode & CLASS == ERRCODE_INTEGRITY_CONSTRAINT_VIOLATION as i32
-        && !error.table_name.is_null()
-        || error.sqlerrcode == ERRCODE_WITH_CHECK_OPTION_VIOLATION as i32;
-    // SAFETY: the name is NULL or NUL-terminated. The other call reads a flag of this backend.
-    is_violation
-        && unsafe {
-            unguarded::InNoForceRLSOperation()
-                && lookup::text(error.funcname).as_deref() != Some("exec_stmt_raise")
-        }
+/// Checks whether PostgreSQL has printed a row into a violation's detail. The detail of a RAISE is
+/// the application's own choice.
+fn shows_row(error: &ErrorData) -> bool {
+    let is_about_table = !error.table_name.is_null()
+        || error.sqlerrcode == ERRCODE_WITH_CHECK_OPTION_VIOLATION as c_int;
+    // SAFETY: the name is NULL or NUL-terminated.
+    let function = unsafe { lookup::text(error.funcname) };
+    is_about_table && !error.detail.is_null() && function.as_deref() != Some("exec_stmt_raise")
 }
 
 /// Checks whether the session's role may read all rows of a table. Only a superuser passes if the
