@@ -5,6 +5,7 @@ use std::process::Command;
 use std::sync::{Mutex, Once, PoisonError};
 
 const VERSION: &str = cfg_select! {
+    feature = "pg19" => "pg19",
     feature = "pg18" => "pg18",
     feature = "pg17" => "pg17",
     feature = "pg16" => "pg16",

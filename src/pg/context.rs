@@ -51,8 +51,12 @@ const STANDARD_SQL: [(&CStr, &str); 4] = [
 fn is_standard_sql() -> bool {
     // SAFETY: reads the variables of these settings, which costs less than to look them up.
     unsafe {
-        pg_sys::standard_conforming_strings
-            && !pg_sys::quote_all_identifiers
+        // From PostgreSQL 19 on, this setting is always on, and has no variable.
+        #[cfg(not(feature = "pg19"))]
+        if !pg_sys::standard_conforming_strings {
+            return false;
+        }
+        !pg_sys::quote_all_identifiers
             && pg_sys::Array_nulls
             && !pg_sys::Transform_null_equals
     }

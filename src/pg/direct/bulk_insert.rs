@@ -4,6 +4,7 @@
 //!
 //! The test is `a_first_build_keeps_the_rules_of_its_tables`.
 
+use super::index_entries::insert_index_entries;
 use crate::error;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::direct::open_table::{self, ColumnLayout, Executor, OpenTable};
@@ -150,7 +151,7 @@ impl BulkInsert {
         // The slot has a value and a flag for each column, and each value has its column's type.
         unsafe {
             let columns = (*self.table.executor.new).tts_tupleDescriptor;
-            let slot = pg_sys::MakeTupleTableSlot(columns, &raw const pg_sys::TTSOpsVirtual);
+            let slot = pg_sys::MakeTupleTableSlot(columns, &raw const pg_sys::TTSOpsVirtual, #[cfg(feature = "pg19")] 0);
             open_table::fill(slot, written.chain(defaults));
             NewRow(slot)
         }
@@ -189,17 +190,7 @@ impl BulkInsert {
 
             for NewRow(row) in rows {
                 self.table.choose_partial_indexes(*row);
-                pg_sys::ExecInsertIndexTuples(
-                    *target,
-                    *row,
-                    *state,
-                    false,
-                    false,
-                    null_mut(),
-                    null_mut(),
-                    #[cfg(not(feature = "pg15"))]
-                    false,
-                );
+                insert_index_entries(*target, *row, *state, None);
             }
         }
     }

@@ -106,7 +106,7 @@ impl DirectInsert {
                 let columns = pg_sys::copyObjectImpl(columns.cast()).cast();
                 let described = pg_sys::CreateTupleDescCopyConstr((*relation.as_ptr()).rd_att);
                 let slot =
-                    pg_sys::MakeTupleTableSlot(described, &raw const pg_sys::TTSOpsHeapTuple);
+                    pg_sys::MakeTupleTableSlot(described, &raw const pg_sys::TTSOpsHeapTuple, #[cfg(feature = "pg19")] 0);
                 let context = pg_sys::CreateStandaloneExprContext();
                 pg_sys::ExecBuildProjectionInfo(columns, context, slot, null_mut(), null_mut())
             });
@@ -126,7 +126,14 @@ impl DirectInsert {
             let queries =
                 pg_sys::pg_analyze_and_rewrite_fixedparams(parsed, sql, types, count, null_mut());
             let query = PgList::<pg_sys::Query>::from_pg(queries).head()?;
-            let planned = &*pg_sys::pg_plan_query(query, sql, 0, null_mut());
+            let planned = &*pg_sys::pg_plan_query(
+                query,
+                sql,
+                0,
+                null_mut(),
+                #[cfg(feature = "pg19")]
+                null_mut(),
+            );
 
             let source = (*planned.planTree).lefttree;
             let is_one_row = planned.subplans.is_null()

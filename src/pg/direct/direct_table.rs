@@ -245,7 +245,14 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
             if toast != Oid::INVALID {
                 let toast = pg_sys::table_open(toast, reading);
                 let snapshot = &raw mut pg_sys::SnapshotSelfData;
-                pg_sys::table_endscan(pg_sys::table_beginscan(toast, snapshot, 0, null_mut()));
+                pg_sys::table_endscan(pg_sys::table_beginscan(
+                    toast,
+                    snapshot,
+                    0,
+                    null_mut(),
+                    #[cfg(feature = "pg19")]
+                    0,
+                ));
                 pg_sys::table_close(toast, reading);
             }
         }
@@ -375,7 +382,17 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
 
             // Prune the page, as an index scan would. Otherwise dead row versions would fill it.
             let page = (*found.cast::<pg_sys::BufferHeapTupleTableSlot>()).buffer;
+            #[cfg(not(feature = "pg19"))]
             pg_sys::heap_page_prune_opt(relation, page);
+            // The call may pin a page of the visibility map, which its caller must release.
+            #[cfg(feature = "pg19")]
+            {
+                let mut map_page = pg_sys::InvalidBuffer as pg_sys::Buffer;
+                pg_sys::heap_page_prune_opt(relation, page, &mut map_page, false);
+                if map_page != pg_sys::InvalidBuffer as pg_sys::Buffer {
+                    pg_sys::ReleaseBuffer(map_page);
+                }
+            }
         }
         Some(read(place, &mut dirty))
     }

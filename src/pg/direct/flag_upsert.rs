@@ -5,6 +5,7 @@
 //! with concurrent SQL. Where `ExecInsert` would retry after a conflict, the caller falls back to
 //! SQL. The test is `a_choice_without_an_executor_behaves_as_the_upsert_does`.
 
+use super::index_entries::insert_index_entries;
 use crate::pg::direct::open_table::{self, Executor, OpenTable};
 use crate::pg::query::snapshot;
 use crate::pg::rows::transition_tables::read_values;
@@ -69,7 +70,7 @@ pub fn set_flag(table: Oid, key: &[&DatumWithOid], flag: PairFlag) -> Option<boo
             new,
             state,
             &mut existing,
-            #[cfg(feature = "pg18")]
+            #[cfg(not(any(feature = "pg15", feature = "pg16", feature = "pg17")))]
             &mut ItemPointerData::default(),
             null_mut(),
         );
@@ -141,17 +142,7 @@ unsafe fn insert_speculatively(table: &OpenTable) -> bool {
         let token = pg_sys::SpeculativeInsertionLockAcquire(transaction);
         let command = (*state).es_output_cid;
         pg_sys::table_tuple_insert_speculative(relation, new, command, 0, null_mut(), token);
-        pg_sys::ExecInsertIndexTuples(
-            target,
-            new,
-            state,
-            false,
-            true,
-            &mut has_conflict,
-            null_mut(),
-            #[cfg(not(feature = "pg15"))]
-            false,
-        );
+        insert_index_entries(target, new, state, Some(&mut has_conflict));
         pg_sys::table_tuple_complete_speculative(relation, new, token, !has_conflict);
         pg_sys::SpeculativeInsertionLockRelease(transaction);
     }

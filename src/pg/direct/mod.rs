@@ -14,6 +14,7 @@ pub(super) mod cached_state;
 pub mod direct_insert;
 pub mod direct_table;
 pub mod flag_upsert;
+mod index_entries;
 pub mod last_number;
 pub(super) mod open_table;
 pub(super) mod plain;

@@ -23,6 +23,8 @@ pub fn with_argument_rows(types: &[pg_sys::Oid], work: impl FnOnce(&ArgumentRows
             let name = CString::new(format!("p{number}")).unwrap_or_default();
             pg_sys::TupleDescInitEntry(columns, number, name.as_ptr(), *type_oid, -1, 0);
         }
+        #[cfg(feature = "pg19")]
+        pg_sys::TupleDescFinalize(columns);
         let store = pg_sys::tuplestore_begin_heap(false, false, pg_sys::work_mem);
         work(&ArgumentRows {
             store,

@@ -27,7 +27,7 @@ impl CheckConstraint {
             };
             let checks =
                 (0..usize::from(constraints.num_check)).map(|place| *constraints.check.add(place));
-            #[cfg(feature = "pg18")]
+            #[cfg(not(any(feature = "pg15", feature = "pg16", feature = "pg17")))]
             let checks = checks.filter(|check| check.ccenforced);
             checks
                 .map(|check| {

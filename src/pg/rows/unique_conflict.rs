@@ -173,9 +173,11 @@ unsafe fn search(
             table,
             index,
             pg_sys::GetActiveSnapshot(),
-            #[cfg(feature = "pg18")]
+            #[cfg(not(any(feature = "pg15", feature = "pg16", feature = "pg17")))]
             null_mut(),
             count,
+            0,
+            #[cfg(feature = "pg19")]
             0,
         );
         pg_sys::index_rescan(scan, keys.as_mut_ptr(), count, null_mut(), 0);

@@ -54,7 +54,7 @@ pub fn may_be_held(table: Oid, place: ItemPointerData) -> bool {
         if !pg_sys::heap_fetch(table.as_ptr(), any, &mut row, &mut page, false) {
             return false;
         }
-        pg_sys::LockBuffer(page, pg_sys::BUFFER_LOCK_SHARE as i32);
+        pg_sys::LockBuffer(page, pg_sys::BUFFER_LOCK_SHARE as _);
         let header = (
             (*row.t_data).t_choice.t_heap,
             u32::from((*row.t_data).t_infomask),

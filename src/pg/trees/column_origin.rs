@@ -158,7 +158,7 @@ impl OriginSearch {
                 RTEKind::RTE_JOIN => self.expression(nth(entry.joinaliasvars, place)?, level),
                 RTEKind::RTE_FUNCTION => self.expression(entry.functions.cast(), level),
                 RTEKind::RTE_VALUES => self.expression(entry.values_lists.cast(), level),
-                #[cfg(feature = "pg18")]
+                #[cfg(not(any(feature = "pg15", feature = "pg16", feature = "pg17")))]
                 RTEKind::RTE_GROUP => self.expression(nth(entry.groupexprs, place)?, level),
                 RTEKind::RTE_CTE if !entry.self_reference => {
                     let level = level.checked_sub(entry.ctelevelsup as usize)?;

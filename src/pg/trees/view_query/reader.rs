@@ -341,7 +341,7 @@ impl Reader {
             // A column of a join, or of a grouping on PostgreSQL 18, stands for an expression.
             let meanings = match entry.rtekind {
                 RTEKind::RTE_JOIN => entry.joinaliasvars,
-                #[cfg(feature = "pg18")]
+                #[cfg(not(any(feature = "pg15", feature = "pg16", feature = "pg17")))]
                 RTEKind::RTE_GROUP => entry.groupexprs,
                 _ => {
                     return Term::Column(RelationColumn {
