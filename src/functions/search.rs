@@ -7,9 +7,9 @@
 use crate::error::required;
 use crate::pg::limited::{Short, Start};
 use crate::pg::text_search::{Language, concatenate, parse_query, parse_vector, with_top_weight};
-use pgrx::datum::{TsQueryBuf, TsVectorBuf};
 use crate::pg::utf8::{self, Utf8};
 use crate::text::{excerpt, query, terms};
+use pgrx::datum::{TsQueryBuf, TsVectorBuf};
 use pgrx::prelude::*;
 
 type Document = Start<{ terms::DOCUMENT_CHARACTERS }>;
@@ -57,7 +57,11 @@ fn search_vector(
 }
 
 #[pg_extern(immutable, parallel_safe, strict, cost = 100)]
-fn search_query(language: Short, query: Search, has_names: default!(bool, false)) -> Option<TsQueryBuf> {
+fn search_query(
+    language: Short,
+    query: Search,
+    has_names: default!(bool, false),
+) -> Option<TsQueryBuf> {
     let language = Language::named(&language);
     let simple = Language::named("simple");
     let text = query::write(

@@ -21,7 +21,8 @@ pub fn with_state<T: Default>(
     // SAFETY: the context lives until the aggregate ends, and the state was made by this function:
     // SQL cannot make an argument of type internal.
     unsafe {
-        PgMemoryContexts::For(context).switch_to(|_| work(state.get_or_insert_default::<LeakedAtExit<T>>()));
+        PgMemoryContexts::For(context)
+            .switch_to(|_| work(state.get_or_insert_default::<LeakedAtExit<T>>()));
     }
     state
 }

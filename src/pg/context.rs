@@ -56,9 +56,7 @@ fn is_standard_sql() -> bool {
         if !pg_sys::standard_conforming_strings {
             return false;
         }
-        !pg_sys::quote_all_identifiers
-            && pg_sys::Array_nulls
-            && !pg_sys::Transform_null_equals
+        !pg_sys::quote_all_identifiers && pg_sys::Array_nulls && !pg_sys::Transform_null_equals
     }
 }
 

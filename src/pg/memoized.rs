@@ -31,7 +31,9 @@ pub fn evaluate(call: pg_sys::FunctionCallInfo, condition: pg_sys::Oid, key: Uui
         if (*site).fn_extra.is_null() && pg_sys::contain_var_clause((*site).fn_expr) {
             let memo = Memo::of(condition, (*site).fn_mcxt);
             let mut context = PgMemoryContexts::For((*site).fn_mcxt);
-            (*site).fn_extra = context.leak_and_drop_on_delete(LeakedAtExit::new(memo)).cast();
+            (*site).fn_extra = context
+                .leak_and_drop_on_delete(LeakedAtExit::new(memo))
+                .cast();
         }
         match (*site).fn_extra.cast::<LeakedAtExit<Memo>>().as_mut() {
             Some(memo) if memo.condition.fn_oid == condition => memo.result(key),

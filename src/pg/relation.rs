@@ -1,6 +1,9 @@
 //! An open table, view or index.
 
-#![allow(clippy::disallowed_types, reason = "this is the only use of PgRelation")]
+#![allow(
+    clippy::disallowed_types,
+    reason = "this is the only use of PgRelation"
+)]
 
 use crate::pg::unwinding::holders::LeftToAbort;
 use pgrx::{PgRelation, pg_sys};

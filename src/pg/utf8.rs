@@ -3,8 +3,8 @@
 
 use crate::pg::sql_type::sql_type;
 use pgrx::callconv::{BoxRet, FcInfo};
-use pgrx::pgrx_sql_entity_graph::metadata::*;
 use pgrx::pg_sys::{self, AsPgCStr, pg_enc};
+use pgrx::pgrx_sql_entity_graph::metadata::*;
 use pgrx::{FromDatum, IntoDatum};
 use std::ffi::{CStr, c_char};
 

@@ -2,7 +2,8 @@
 //! those for English and Korean grammar.
 //!
 //! A guess may make a feature omit something, hold it back, or ask the owner. It must never export,
-//! erase or exempt anything. A new word for secret columns makes `status()` report the databases
+//! erase or exempt anything, except for bookkeeping and personal columns, which get no new word.
+//! A new word for secret columns makes `status()` report the databases
 //! that already log such a column.
 
 // Columns that store secrets, for `secret.rs`.
@@ -133,6 +134,103 @@ pub const CONTACT_SUFFIXES: [&str; 2] = ["address", "number"];
 
 /// The last words of primary keys that are a person's name.
 pub const NAME_KEY_COLUMNS: [&str; 5] = ["name", "nickname", "nick", "login", "handle"];
+
+// Keys to people and personal columns, for the questions of the personal data map.
+
+/// Words for a person who works on a row without owning it, as in `reviewer_id`.
+pub const ACTORS: &str = "reviewer assignee approver moderator editor updater modifier checker verifier resolver closer \
+                      auditor inspector deleter handler";
+
+/// Verbs that suggest ownership when followed by `by`. `posted_by` identifies the row's owner,
+/// whereas `approved_by` does not.
+pub const AUTHORSHIP: &str = "created authored written posted owned submitted uploaded sent";
+
+/// A column whose name ends in one of these words may contain a person's id, as `sent_to` does.
+pub const ID_WORDS: &str = "id ids uid uuid guid key pk fk ref by to user userid username person member account customer owner \
+                        author creator actor sender recipient buyer";
+
+/// The endings, without underscores, of ids that identify a person and often reference no row.
+pub const PERSONAL_IDS: &str =
+    "taxid vatid nationalid governmentid citizenid passportid deviceid advertisingid";
+
+/// The last words of column names that suggest a copy from a person's row, as in
+/// `last_poster_email`.
+pub const COPIED: &str = "name username nickname fullname firstname lastname surname displayname slug login handle email phone avatar";
+
+/// Words for the person who has written or owns a row.
+pub const WRITERS: &str = "author commenter poster reviewer sender submitter uploader creator owner user member customer guest \
+                       created_by posted_by";
+
+/// The endings, without underscores, that mean a person's name even without such a word.
+pub const PERSONAL_NAMES: &str =
+    "author username nickname fullname firstname lastname surname displayname";
+
+/// The endings, without underscores, of names for personal values that may be stored as numbers.
+pub const PERSONAL_NUMBERS: &str = "ip ipaddr ipaddress remoteaddr phone phonenumber telephone";
+
+/// The endings for other personal values. A number such as `sent_emails` is none of them.
+pub const PERSONAL_TEXTS: &str = "ips ipv ipaddresses email emails emailaddress emailaddresses phones phonenumbers \
+                              useragent fingerprint";
+
+/// The nouns that name a row's own person, whatever the table of people is called.
+pub const PLAIN_OWNERS: &str = "user author owner buyer member customer account person";
+
+/// The last words of columns that may be a key without a constraint.
+pub const KEY_ENDINGS: [&str; 5] = ["id", "ids", "uid", "uuid", "guid"];
+
+/// Roles of a person that a column's name may state.
+pub const PERSON_ROLES: [&str; 6] = ["owner", "author", "creator", "sender", "recipient", "buyer"];
+
+/// The usual names of a table of people.
+pub const PEOPLE_TABLES: [&str; 5] = ["users", "people", "members", "accounts", "customers"];
+
+/// The verbs before `by` that do not end in `ed`.
+pub const IRREGULAR_PARTICIPLES: [&str; 4] = ["sent", "written", "made", "paid"];
+
+/// The endings of tables that store earlier versions of another table's rows.
+pub const VERSION_TABLE_ENDINGS: [&str; 5] = ["version", "revision", "history", "historie", "edit"];
+
+// Columns that give the two ids of a pair different roles.
+
+/// The words that give an id a role, as in `from_user_id`.
+pub const DIRECTIONS: [&str; 2] = ["from", "to"];
+
+/// The beginnings of the words for what one person does to another.
+pub const ACTIONS: [&str; 10] = [
+    "block",
+    "follow",
+    "invit",
+    "like",
+    "mute",
+    "receiv",
+    "recipient",
+    "request",
+    "sender",
+    "subscrib",
+];
+
+// Bookkeeping columns, which are the only ones that an undo exempts by their names.
+
+/// The words that may surround `updated` or `modified`, as in `date_last_modified`.
+pub const TIME_WORDS: [&str; 5] = ["at", "on", "date", "time", "last"];
+
+/// The beginnings of the words for the time at which a row was saved.
+pub const SAVE_TIME_STEMS: [&str; 11] = [
+    "chang",
+    "edit",
+    "modif",
+    "mtime",
+    "revis",
+    "save",
+    "stamp",
+    "timestamp",
+    "touch",
+    "updat",
+    "writ",
+];
+
+/// The words of a key that says who saved a row, such as `updated_by_id`.
+pub const EDITOR_WORDS: [&str; 4] = ["by", "editor", "modifier", "updater"];
 
 // Polymorphic keys, for `generic_key.rs`.
 

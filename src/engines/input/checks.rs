@@ -4,8 +4,8 @@
 //! It reads the table's current constraints, so if the application adds a value to that list, the
 //! trigger accepts it too.
 
-use super::refusal::refuse;
 use super::clause::{self, Clause};
+use super::refusal::refuse;
 use super::spec::Sentences;
 use crate::attachment::argument;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};

@@ -8,26 +8,10 @@ use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::{columns, ident_list, lookup, quote_ident, quote_literal, triggers};
 use crate::text::secret;
+use crate::text::words::{ACTIONS, DIRECTIONS};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// The words that give an id a role, as in `from_user_id`.
-const DIRECTIONS: [&str; 2] = ["from", "to"];
-
-/// The beginnings of the words for what one person does to another.
-const ACTIONS: [&str; 10] = [
-    "block",
-    "follow",
-    "invit",
-    "like",
-    "mute",
-    "receiv",
-    "recipient",
-    "request",
-    "sender",
-    "subscrib",
-];
 
 pub const TRIGGER: &str = "zz_canonicalize_pair";
 

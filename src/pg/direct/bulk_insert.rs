@@ -151,7 +151,12 @@ impl BulkInsert {
         // The slot has a value and a flag for each column, and each value has its column's type.
         unsafe {
             let columns = (*self.table.executor.new).tts_tupleDescriptor;
-            let slot = pg_sys::MakeTupleTableSlot(columns, &raw const pg_sys::TTSOpsVirtual, #[cfg(feature = "pg19")] 0);
+            let slot = pg_sys::MakeTupleTableSlot(
+                columns,
+                &raw const pg_sys::TTSOpsVirtual,
+                #[cfg(feature = "pg19")]
+                0,
+            );
             open_table::fill(slot, written.chain(defaults));
             NewRow(slot)
         }

@@ -105,8 +105,12 @@ impl DirectInsert {
             let row = columns.map(|columns| {
                 let columns = pg_sys::copyObjectImpl(columns.cast()).cast();
                 let described = pg_sys::CreateTupleDescCopyConstr((*relation.as_ptr()).rd_att);
-                let slot =
-                    pg_sys::MakeTupleTableSlot(described, &raw const pg_sys::TTSOpsHeapTuple, #[cfg(feature = "pg19")] 0);
+                let slot = pg_sys::MakeTupleTableSlot(
+                    described,
+                    &raw const pg_sys::TTSOpsHeapTuple,
+                    #[cfg(feature = "pg19")]
+                    0,
+                );
                 let context = pg_sys::CreateStandaloneExprContext();
                 pg_sys::ExecBuildProjectionInfo(columns, context, slot, null_mut(), null_mut())
             });

@@ -6,6 +6,7 @@
 use crate::engines::audit::image;
 use crate::engines::audit::images::ImageColumn;
 use crate::text::secret::words;
+use crate::text::words::{SAVE_TIME_STEMS, TIME_WORDS};
 use pgrx::pg_sys::{self, Oid};
 use serde_json::Value;
 
@@ -45,24 +46,6 @@ pub enum Bookkeeping {
 }
 
 pub const INTEGERS: [Oid; 3] = [pg_sys::INT2OID, pg_sys::INT4OID, pg_sys::INT8OID];
-
-/// The words that may surround `updated` or `modified`, as in `date_last_modified`.
-const TIME_WORDS: [&str; 5] = ["at", "on", "date", "time", "last"];
-const SAVE_TIME_STEMS: [&str; 11] = [
-    "chang",
-    "edit",
-    "modif",
-    "mtime",
-    "revis",
-    "save",
-    "stamp",
-    "timestamp",
-    "touch",
-    "updat",
-    "writ",
-];
-/// The words of a key that says who saved a row, such as `updated_by_id`.
-pub const EDITOR_WORDS: [&str; 4] = ["by", "editor", "modifier", "updater"];
 
 impl Bookkeeping {
     /// Classifies a column by its name and type. Not for primary key columns, which are never

@@ -7,7 +7,7 @@
 use super::later_values::LaterValues;
 use crate::engines::audit::Operation;
 use crate::text::secret::words;
-use crate::undo::model::column::EDITOR_WORDS;
+use crate::text::words::EDITOR_WORDS;
 use crate::undo::model::foreign_key::{TargetForeignKey, parent_of};
 use crate::undo::model::plan::UndoPlan;
 use crate::undo::model::stay::Stay;

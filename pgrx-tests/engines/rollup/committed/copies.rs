@@ -183,7 +183,11 @@ fn a_count_through_links_equals_its_join_without_a_foreign_key() {
 }
 
 /// PostgreSQL 18 refuses a foreign key between a nondeterministic collation and another one.
-const ACROSS_COLLATIONS: &str = if cfg!(not(any(feature = "pg15", feature = "pg16", feature = "pg17"))) {
+const ACROSS_COLLATIONS: &str = if cfg!(not(any(
+    feature = "pg15",
+    feature = "pg16",
+    feature = "pg17"
+))) {
     ""
 } else {
     IMMEDIATE

@@ -3,14 +3,11 @@
 
 use crate::text::secret::words;
 use crate::text::table_name::spells_table;
-
-/// Words for a person who works on a row without owning it, as in `reviewer_id`.
-const ACTORS: &str = "reviewer assignee approver moderator editor updater modifier checker verifier resolver closer \
-                      auditor inspector deleter handler";
-
-/// Verbs that suggest ownership when followed by `by`. `posted_by` identifies the row's owner,
-/// whereas `approved_by` does not.
-const AUTHORSHIP: &str = "created authored written posted owned submitted uploaded sent";
+use crate::text::words::{
+    ACTORS, AUTHORSHIP, COPIED, ID_WORDS, IRREGULAR_PARTICIPLES, KEY_ENDINGS, PEOPLE_TABLES,
+    PERSON_ROLES, PERSONAL_IDS, PERSONAL_NAMES, PERSONAL_NUMBERS, PERSONAL_TEXTS, PLAIN_OWNERS,
+    VERSION_TABLE_ENDINGS, WRITERS,
+};
 
 /// Checks whether the name says that the person only acted on the row, as `updated_by` does.
 pub fn only_acts(column: &str) -> bool {
@@ -67,18 +64,10 @@ pub fn is_creator(column: &str) -> bool {
         || words.windows(2).any(|pair| pair == ["created", "by"])
 }
 
-/// A column whose name ends in one of these words may contain a person's id, as `sent_to` does.
-const ID_WORDS: &str = "id ids uid uuid guid key pk fk ref by to user userid username person member account customer owner \
-                        author creator actor sender recipient buyer";
-
 pub fn is_named_like_an_id(column: &str) -> bool {
     let last = words(column).pop().unwrap_or_default();
     only_acts(column) || ID_WORDS.split_whitespace().any(|word| word == last)
 }
-
-/// The endings, without underscores, of ids that identify a person and often reference no row.
-const PERSONAL_IDS: &str =
-    "taxid vatid nationalid governmentid citizenid passportid deviceid advertisingid";
 
 pub fn is_named_like_a_personal_id(column: &str) -> bool {
     ends_in_one_of(column, PERSONAL_IDS)
@@ -87,12 +76,8 @@ pub fn is_named_like_a_personal_id(column: &str) -> bool {
 /// Checks whether even a text column of this name is a key, as `editor_id` and `updated_by` are.
 pub fn is_named_like_a_key(column: &str) -> bool {
     let last = words(column).pop().unwrap_or_default();
-    ["id", "ids", "uid", "uuid", "guid"].contains(&last.as_str()) || names_a_doer(column)
+    KEY_ENDINGS.contains(&last.as_str()) || names_a_doer(column)
 }
-
-/// The last words of column names that suggest a copy from a person's row, as in
-/// `last_poster_email`.
-const COPIED: &str = "name username nickname fullname firstname lastname surname displayname slug login handle email phone avatar";
 
 /// Checks whether `column` is named like a value of the person whom the column `key` references, as
 /// `last_poster_name` is for `last_poster_id`.
@@ -130,26 +115,11 @@ pub fn is_named_like_own_value(column: &str) -> bool {
     ends_in_one_of(column, COPIED) || is_named_personal(column)
 }
 
-/// Words for the person who has written or owns a row.
-const WRITERS: &str = "author commenter poster reviewer sender submitter uploader creator owner user member customer guest \
-                       created_by posted_by";
-
-/// The endings, without underscores, that mean a person's name even without such a word.
-const PERSONAL_NAMES: &str =
-    "author username nickname fullname firstname lastname surname displayname";
-
 /// Checks for a name such as `author_name` or `nickname`, which does not say whose name it is.
 pub fn is_named_like_a_name(column: &str) -> bool {
     let is_copy_for = |writer| is_named_like_copy(column, writer);
     WRITERS.split(' ').any(is_copy_for) || ends_in_one_of(column, PERSONAL_NAMES)
 }
-
-/// The endings, without underscores, of names for personal values that may be stored as numbers.
-const PERSONAL_NUMBERS: &str = "ip ipaddr ipaddress remoteaddr phone phonenumber telephone";
-
-/// The endings for other personal values. A number such as `sent_emails` is none of them.
-const PERSONAL_TEXTS: &str = "ips ipv ipaddresses email emails emailaddress emailaddresses phones phonenumbers \
-                              useragent fingerprint";
 
 /// Checks for a name such as `last_sign_in_ip` or `userAgent`, but not `zip` or `email_subject`.
 pub fn is_named_personal(column: &str) -> bool {
@@ -165,9 +135,6 @@ fn ends_in_one_of(column: &str, endings: &str) -> bool {
     let is_listed = |ending: String| endings.split_whitespace().any(|one| one == ending);
     (0..words.len()).any(|start| is_listed(words[start..].concat()))
 }
-
-/// The nouns that name a row's own person, whatever the table of people is called.
-const PLAIN_OWNERS: &str = "user author owner buyer member customer account person";
 
 /// Checks whether a key to the column `referenced` of `people` is named after that table, or like an
 /// owner, without another word. `user_id` and `authorId` are, but `physician_user_id` is not.
@@ -187,13 +154,13 @@ pub fn is_exact_name(column: &str, people: &str, referenced: &str) -> bool {
 
 /// Checks whether the name has a word for a person before `id`, as `owner_id` does.
 pub fn has_role_of_person(column: &str) -> bool {
-    let roles = ["owner", "author", "creator", "sender", "recipient", "buyer"];
+    let roles = PERSON_ROLES;
     matches!(&words(column)[..], [.., role, last] if last == "id" && roles.contains(&role.as_str()))
 }
 
 /// Checks whether a column is named like a person's id, whatever the table of people is called.
 pub fn suggests_a_person(column: &str) -> bool {
-    let tables = ["users", "people", "members", "accounts", "customers"];
+    let tables = PEOPLE_TABLES;
     tables.iter().any(|table| refers_to(column, table))
         || has_role_of_person(column)
         || names_a_doer(column)
@@ -204,8 +171,7 @@ pub fn suggests_a_person(column: &str) -> bool {
 pub fn names_a_doer(column: &str) -> bool {
     let mut words = words(column);
     words.pop_if(|last| last == "id");
-    let is_deed =
-        |word: &str| word.ends_with("ed") || ["sent", "written", "made", "paid"].contains(&word);
+    let is_deed = |word: &str| word.ends_with("ed") || IRREGULAR_PARTICIPLES.contains(&word);
     matches!(&words[..], [.., deed, by] if by == "by" && is_deed(deed))
 }
 
@@ -214,6 +180,6 @@ pub fn names_a_doer(column: &str) -> bool {
 pub fn has_revisions(table: &str) -> bool {
     let last = words(table).pop().unwrap_or_default();
     let ends_in = |ending: &&str| last.trim_end_matches('s').ends_with(ending);
-    let endings = ["version", "revision", "history", "historie", "edit"];
+    let endings = VERSION_TABLE_ENDINGS;
     endings.iter().any(ends_in) && !["conversion", "credit"].iter().any(ends_in)
 }
