@@ -14,12 +14,12 @@ use super::problem::ProblemCollector;
 use super::store::{self, Attachment};
 use super::table::Table;
 use super::{module_script, stored_rules};
-use crate::error::{self, attachment as errors};
+use crate::error::{self, ErrorReport, attachment as errors};
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, quote_ident, scan, triggers};
 use crate::pg::query::{self, Snapshot};
 use pgrx::PgLogLevel;
-use pgrx::pg_sys::{Oid, panic::ErrorReport};
+use pgrx::pg_sys::Oid;
 
 const SUBSCRIPTIONS: &str = "
 SELECT DISTINCT s.oid, s.subname::text FROM pg_subscription_rel r JOIN pg_subscription s ON s.oid = r.srsubid

@@ -13,11 +13,11 @@ use super::problem::{Problem, ProblemCollector, ProblemLevel};
 use super::store::Attachment;
 use super::table::Table;
 use super::{bypass, trigger};
-use crate::error;
+use crate::error::{self, ErrorReport};
 use crate::pg::catalog::citus;
 use crate::pg::catalog::lookup::{self, RelationName};
 use pgrx::PgLogLevel;
-use pgrx::pg_sys::{Oid, panic::ErrorReport};
+use pgrx::pg_sys::Oid;
 use serde::de::DeserializeOwned;
 use std::collections::BTreeSet;
 

@@ -15,7 +15,7 @@
 //! that such a migration can be rejected.
 
 use super::table::Table;
-use crate::error::{self, attachment as errors};
+use crate::error::{self, ErrorReport, attachment as errors};
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{self, side_table};
 use crate::pg::owner_rights::as_owner;
@@ -23,7 +23,6 @@ use crate::pg::transaction::subtransaction::{attempt_unless_locked, run_and_roll
 use crate::pg::trees::comparisons::FragileComparison;
 use crate::pg::trees::expression::Expression;
 use pgrx::pg_sys::Oid;
-use pgrx::pg_sys::panic::ErrorReport;
 use serde::Serialize;
 use std::collections::{BTreeMap, HashMap};
 

@@ -8,14 +8,13 @@ use super::call::CallKind;
 use super::cause::{Cause, TriggerName};
 use super::table::{Table, TableColumn};
 use super::trigger;
-use crate::error::{self, attachment as errors};
+use crate::error::{self, ErrorReport, attachment as errors};
 use crate::pg::catalog::base_type;
 use crate::pg::catalog::trigger_path::TriggerPath;
 use crate::pg::catalog::unpinned::{self, TableWrite};
 use crate::pg::catalog::{lookup, operators, quote_ident};
 use crate::pg::query::{self, Record, Snapshot};
 use crate::pg::trees::comparisons::FragileComparison;
-use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::pg_sys::{DATEOID, Oid, TIMESTAMPOID, TIMESTAMPTZOID};
 use std::collections::BTreeSet;
 

@@ -17,7 +17,7 @@ use crate::attachment::names::{NameHistory, ObjectRole, UsedObjects};
 use crate::attachment::problem::{Problem, ProblemLevel};
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::{check, partitions};
-use crate::error::{self, ddl as errors};
+use crate::error::{self, ErrorReport, ddl as errors};
 use crate::pg::catalog::alter;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::quote_ident;
@@ -25,7 +25,6 @@ use crate::pg::query;
 use crate::pg::trees::ddl_command::{DdlAction, DdlCommand, DdlTarget};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
-use pgrx::pg_sys::panic::ErrorReport;
 use rustc_hash::FxHashSet;
 
 #[derive(Clone)]

@@ -2,12 +2,13 @@
 //! internal one.
 
 use crate::error;
+use crate::pg::OpenRelation;
 use crate::pg::limited::MB;
 use crate::pg::rows::jsonb_argument::JsonbArgument;
 use crate::pg::sql_type::sql_type;
 use pgrx::callconv::{Arg, ArgAbi};
 use pgrx::pgrx_sql_entity_graph::metadata::*;
-use pgrx::{FromDatum, PgRelation, pg_sys};
+use pgrx::{FromDatum, pg_sys};
 use serde_json::Value;
 
 /// An existing relation: `regclass`. It is neither opened nor locked.
@@ -28,7 +29,7 @@ impl Regclass {
     }
 
     /// Opens the relation for reading.
-    pub fn open(self) -> PgRelation {
+    pub fn open(self) -> OpenRelation {
         crate::pg::catalog::open_relation(self.0, pg_sys::AccessShareLock as pg_sys::LOCKMODE)
     }
 }

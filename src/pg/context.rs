@@ -3,6 +3,7 @@
 use crate::pg::unguarded;
 use pgrx::pg_sys;
 use std::ffi::{CStr, CString};
+use std::mem::DropGuard;
 
 /// The name of a setting, and a value for it.
 pub type Setting<'a> = (&'a CStr, &'a str);
@@ -197,7 +198,7 @@ pub(in crate::pg) unsafe fn with_variable<V: Copy, T>(
     // SAFETY: the caller guarantees that `variable` is static, and that no hook depends on it.
     let before = unsafe { variable.replace(value) };
     // SAFETY: the variable gets back the value that it had.
-    scopeguard::defer!(unsafe { *variable = before });
+    let _restore = DropGuard::new(before, |before| unsafe { *variable = before });
     work()
 }
 

@@ -16,11 +16,11 @@ use crate::pg::catalog::{self, columns, scan, triggers};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::rollback;
 use crate::pg::trees::nodes::is_a;
-use crate::pg::{rollup_write, writer};
+use crate::pg::{OpenRelation, rollup_write, writer};
 use pgrx::PgSqlErrorCode::{ERRCODE_INTERNAL_ERROR, ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE};
 use pgrx::pg_sys::CommandTag::{CMDTAG_DELETE, CMDTAG_TRUNCATE_TABLE, CMDTAG_UPDATE};
 use pgrx::pg_sys::{self, Oid};
-use pgrx::{IntoDatum, PgRelation, PgTrigger, PgTryBuilder, direct_function_call};
+use pgrx::{IntoDatum, PgTrigger, PgTryBuilder, direct_function_call};
 use std::cell::Cell;
 
 /// A feature's write: the INSERT into a log or a table of matches, or the UPDATE of a rollup's
@@ -157,7 +157,7 @@ impl Cacheable for SequenceUse {
 }
 
 /// Checks whether the default of a column, or of its domain, may call `nextval`.
-fn may_draw(table: &PgRelation, column: i16) -> bool {
+fn may_draw(table: &OpenRelation, column: i16) -> bool {
     // SAFETY: the table is open and has the column. The default is NULL or an analyzed expression,
     // whose tag tells its struct. Neither function evaluates it.
     unsafe {

@@ -1,10 +1,11 @@
 //! Describes the library that this session has loaded. After an update, an open session still has
 //! the previous one.
 
+use crate::error::ErrorReport;
 use crate::pg::catalog::lookup;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
-use pgrx::pg_sys::{self, panic::ErrorReport};
+use pgrx::pg_sys::{self};
 use std::cmp::Ordering;
 use std::ffi::{c_char, c_int, c_void};
 

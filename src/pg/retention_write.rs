@@ -3,6 +3,7 @@
 
 use pgrx::pg_sys::Oid;
 use std::cell::Cell;
+use std::mem::DropGuard;
 
 backend_state! {
     static TABLE: Cell<Option<Oid>> = const { Cell::new(None) };
@@ -10,7 +11,7 @@ backend_state! {
 
 /// Runs `work`, which removes values from `table`.
 pub fn as_retention_write<T>(table: Oid, work: impl FnOnce() -> T) -> T {
-    let _restore = scopeguard::guard(TABLE.replace(Some(table)), |before| TABLE.set(before));
+    let _restore = DropGuard::new(TABLE.replace(Some(table)), |before| TABLE.set(before));
     work()
 }
 

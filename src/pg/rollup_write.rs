@@ -3,6 +3,7 @@
 
 use crate::pg::writer::trigger_depth;
 use std::cell::Cell;
+use std::mem::DropGuard;
 
 backend_state! {
     /// `pg_trigger_depth()` at the start of the running rollup UPDATE, if there is one.
@@ -11,7 +12,7 @@ backend_state! {
 
 /// Runs `work`, whose updates are those of a rollup.
 pub fn as_rollup_write<T>(work: impl FnOnce() -> T) -> T {
-    let _restore = scopeguard::guard(DEPTH.replace(Some(trigger_depth())), |before| {
+    let _restore = DropGuard::new(DEPTH.replace(Some(trigger_depth())), |before| {
         DEPTH.set(before)
     });
     work()

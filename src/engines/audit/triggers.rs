@@ -126,7 +126,7 @@ fn audit_record<'a>(trigger: &'a PgTrigger<'a>) -> AuditTriggerResult<'a> {
     Ok(None)
 }
 
-fn relation(trigger: &PgTrigger) -> pgrx::PgRelation {
+fn relation(trigger: &PgTrigger) -> crate::pg::OpenRelation {
     catalog::trigger_identity(trigger).relation
 }
 

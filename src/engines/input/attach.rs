@@ -8,9 +8,9 @@ use crate::attachment::call::CallKind;
 use crate::attachment::locks::SetupLocks;
 use crate::attachment::{bypass, check, module_base, store};
 use crate::error;
+use crate::pg::OpenRelation;
 use crate::pg::arguments::Document;
 use crate::pg::catalog::{self, lookup, qualified_name};
-use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeMap;
 
@@ -153,7 +153,7 @@ fn complete_quota(call: CallKind, table: Oid, given: Option<String>) -> Option<S
 ///
 /// The constraint names are not checked: when a module is installed on an existing table, its
 /// constraints are added after this call.
-fn by_column(table: &PgRelation, sentences: &TextMap) -> Sentences {
+fn by_column(table: &OpenRelation, sentences: &TextMap) -> Sentences {
     let mut spec = Sentences::default();
     for (constraint, sentence) in sentences {
         let parts = sentence

@@ -8,13 +8,13 @@ use super::clause::{self, Clause};
 use super::refusal::refuse;
 use super::spec::Sentences;
 use crate::attachment::argument;
+use crate::pg::OpenRelation;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, columns, triggers};
 use crate::pg::rows::check::CheckConstraint;
 use crate::pg::rows::row::TriggerTuple;
 use crate::pg::rows::value::MeasuredColumn;
 use crate::pg::trees::tree::{ExpressionTerm, stored_columns};
-use pgrx::PgRelation;
 use pgrx::prelude::*;
 
 pub struct Constraint {
@@ -47,7 +47,7 @@ backend_state! {
 
 /// Returns the CHECK constraints for which `spec` has a message, or for which one can be generated,
 /// as for `price > 0`. Violations of the others get PostgreSQL's own error.
-pub fn constraints(table: &PgRelation, spec: &Sentences) -> Vec<Constraint> {
+pub fn constraints(table: &OpenRelation, spec: &Sentences) -> Vec<Constraint> {
     let all = columns::all(table.oid());
     // Skip constraints on generated or system columns, whose values a BEFORE trigger cannot see.
     let plain_name = |number: i16| {
@@ -151,7 +151,7 @@ impl Constraint {
 
 /// Returns true if the row has NULL in a NOT NULL column. The trigger then lets the row pass,
 /// because PostgreSQL reports that violation before any CHECK, and with a different SQLSTATE.
-fn violates_not_null(table: &PgRelation, row: &TriggerTuple) -> bool {
+fn violates_not_null(table: &OpenRelation, row: &TriggerTuple) -> bool {
     let columns = table.tuple_desc();
     let mut required = columns
         .iter()

@@ -11,8 +11,7 @@ use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::query::{self, Statement};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rows::transition_tables;
-use crate::pg::{catalog, claims, owner_rights, writer};
-use pgrx::PgRelation;
+use crate::pg::{OpenRelation, catalog, claims, owner_rights, writer};
 use pgrx::prelude::*;
 
 struct TableQuota {
@@ -76,7 +75,7 @@ pub fn count(trigger: &PgTrigger) {
 }
 
 impl TableQuota {
-    fn of(trigger: &PgTrigger, table: &PgRelation) -> TableQuota {
+    fn of(trigger: &PgTrigger, table: &OpenRelation) -> TableQuota {
         let spec: spec::Quota = argument::of(trigger);
         let missing = || error::input::no_quota_usage(&catalog::qualified_name(table));
         let counts = spec::Quota::usage_table(&Table::existing(table.oid()))

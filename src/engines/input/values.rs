@@ -11,8 +11,7 @@ use crate::pg::catalog::{Column, column_value, lookup, triggers};
 use crate::pg::rows::partition_move;
 use crate::pg::rows::row::TriggerTuple;
 use crate::pg::rows::value::MeasuredColumn;
-use crate::pg::{catalog, writer};
-use pgrx::PgRelation;
+use crate::pg::{OpenRelation, catalog, writer};
 use pgrx::prelude::*;
 
 pub struct RuledColumn {
@@ -41,7 +40,7 @@ backend_state! {
 
 /// Returns the columns that have a rule. Skips a column that no longer exists or whose type does
 /// not fit its rule, such as an integer column with the rule `email`.
-pub fn columns(table: &PgRelation, spec: ValueRules) -> Vec<RuledColumn> {
+pub fn columns(table: &OpenRelation, spec: ValueRules) -> Vec<RuledColumn> {
     spec.columns
         .into_iter()
         .filter(|(name, _)| catalog::has_column(table, name))
@@ -128,7 +127,7 @@ pub fn apply<'a>(
 }
 
 /// Raises an error if `new` would be inserted with a client's value in one of the protected `keys`.
-fn require_conflicts(table: &PgRelation, keys: &[i16], new: &TriggerTuple) {
+fn require_conflicts(table: &OpenRelation, keys: &[i16], new: &TriggerTuple) {
     if let Some(&number) = upsert::keys_without_conflict(table.oid(), keys, new).first() {
         let column = lookup::column_name(table.oid(), number).unwrap_or_default();
         let table = catalog::qualified_name(table);
@@ -147,7 +146,7 @@ impl RuledColumn {
     /// The last two let an erasure redact a name in an old text that exceeds the limit.
     fn is_exempt(
         &self,
-        table: &PgRelation,
+        table: &OpenRelation,
         origin: pg_sys::Oid,
         old: Option<&TriggerTuple>,
         new: &TriggerTuple,

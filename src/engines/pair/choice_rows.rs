@@ -25,6 +25,7 @@ use super::spec::MutualChoice;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, store};
 use crate::error::{self, pair as errors};
+use crate::pg::OpenRelation;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, quote_ident};
@@ -38,7 +39,6 @@ use crate::pg::rows::row_set::RowChanges;
 use crate::pg::transaction::row_buffer::{self, BufferKey, RowBuffer};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::pg::transaction::{deferred, open_statements, table_lock};
-use pgrx::PgRelation;
 use pgrx::prelude::*;
 use std::cell::Cell;
 
@@ -114,7 +114,7 @@ impl ChoiceStatements {
         }
     }
 
-    fn of(choice: &MutualChoice, choices: &PgRelation) -> ChoiceStatements {
+    fn of(choice: &MutualChoice, choices: &OpenRelation) -> ChoiceStatements {
         let own = Table::existing(choices.oid());
         let found = choice.side(&own);
         let mut tables = vec![choices.oid()];

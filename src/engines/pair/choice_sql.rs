@@ -3,8 +3,9 @@
 
 use super::spec::MutualChoice;
 use crate::attachment::table::Table;
+use crate::pg::OpenRelation;
 use crate::pg::catalog::{self, operators, qualified_name, quote_ident};
-use pgrx::{PgRelation, pg_sys};
+use pgrx::pg_sys;
 
 /// The tables, columns and operators of a mutual choice, quoted for use in SQL.
 pub struct ChoiceNames {
@@ -27,7 +28,7 @@ pub struct ChoiceNames {
 }
 
 impl ChoiceNames {
-    pub fn new(choice: &MutualChoice, choices: &PgRelation, state: String) -> ChoiceNames {
+    pub fn new(choice: &MutualChoice, choices: &OpenRelation, state: String) -> ChoiceNames {
         let columns = choice.choice_key();
         let types: Vec<_> = columns
             .clone()

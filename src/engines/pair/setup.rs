@@ -3,13 +3,13 @@
 
 use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
+use crate::pg::OpenRelation;
 use crate::pg::catalog::unpinned::TableWrite;
 use crate::pg::catalog::{lookup, operators, trigger_path};
 use crate::pg::catalog::{qualified_name, quote_ident};
 use crate::pg::context::with_settings;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
-use pgrx::PgRelation;
 use pgrx::prelude::*;
 
 /// Runs `work` as `owner`, with the deferrable constraints of `tables` set to IMMEDIATE, because
@@ -55,7 +55,7 @@ pub fn writing_matches<T>(matches: Option<pg_sys::Oid>, work: impl FnOnce() -> T
 /// Rejects a choices table that takes part in partitioning or inheritance. Statement triggers fire
 /// only for the table that a statement names, so ours would miss writes through a parent or child
 /// table.
-pub fn require_one_table(choices: &PgRelation) {
+pub fn require_one_table(choices: &OpenRelation) {
     let inherits = !lookup::inheritance_relatives(choices.oid()).is_empty();
     if inherits || choices.is_partitioned_table() || lookup::is_partition(choices.oid()) {
         error::raise(errors::not_one_table(&qualified_name(choices)));

@@ -19,6 +19,7 @@ use super::spec::Protection;
 use super::{key_check, order};
 use crate::attachment::{argument, upsert};
 use crate::error::{self, protect as errors};
+use crate::pg::OpenRelation;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, lookup, triggers};
@@ -27,8 +28,8 @@ use crate::pg::rows::row::{StoredColumn, TriggerTuple, is_same};
 use crate::pg::rows::upsert::WriteKind;
 use crate::pg::rows::{conflict_target, partition_move, unique_conflict};
 use crate::pg::writer;
+use pgrx::AllocatedByPostgres;
 use pgrx::prelude::*;
-use pgrx::{AllocatedByPostgres, PgRelation};
 
 /// A table's protected columns with their types and defaults. It is cached per trigger, so that
 /// they are not looked up for each row.
@@ -356,7 +357,7 @@ impl ProtectedTable {
 impl ProtectedColumn {
     /// Returns `None` for a generated column, which no client can write. `tables` has the trigger's
     /// table first, and then its partitioned ancestors, which may supply the default.
-    fn of(tables: &[PgRelation], name: String, memory: &OwnMemory) -> Option<ProtectedColumn> {
+    fn of(tables: &[OpenRelation], name: String, memory: &OwnMemory) -> Option<ProtectedColumn> {
         let column = catalog::column(&tables[0], &name);
         let base_type = catalog::base_type(column.type_oid);
         column.generated.is_none().then(|| ProtectedColumn {

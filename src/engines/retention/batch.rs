@@ -15,6 +15,7 @@ use super::policy::{self, Policy};
 use super::timestamps;
 use crate::attachment::table::Table;
 use crate::error::{self, retention as errors};
+use crate::pg::OpenRelation;
 use crate::pg::catalog::unpinned::TableWrite;
 use crate::pg::catalog::{self, qualified_name, quote_ident, trigger_path};
 use crate::pg::query::{self, Record, Unpinned};
@@ -24,8 +25,8 @@ use crate::pg::transaction::deferred::{Stage, finishing};
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use crate::pg::trees::comparisons::FragileComparison;
 use crate::pg::trees::expression::{Expression, with_explicit_casts};
+use pgrx::Uuid;
 use pgrx::prelude::*;
-use pgrx::{PgRelation, Uuid};
 use std::collections::BTreeMap;
 
 /// The SQL that counts, locks and processes the due rows of one policy, for a fixed cutoff.
@@ -59,7 +60,11 @@ pub struct BatchOutcome {
 }
 
 impl<'a> Batch<'a> {
-    pub fn of(table: &PgRelation, policy: &'a Policy, cutoff: TimestampWithTimeZone) -> Batch<'a> {
+    pub fn of(
+        table: &OpenRelation,
+        policy: &'a Policy,
+        cutoff: TimestampWithTimeZone,
+    ) -> Batch<'a> {
         let name = &policy.table_name;
         let spec = &policy.spec;
         let column = catalog::column(table, &spec.age_column);
@@ -217,7 +222,7 @@ fn is_server_error(code: PgSqlErrorCode) -> bool {
 
 /// Returns the DELETE or UPDATE for the rows with the locators $1. For an UPDATE, it also returns a
 /// condition that is true while row `t` has not yet been cleared or anonymized.
-fn action_statement(table: &PgRelation, policy: &Policy) -> (String, Option<String>) {
+fn action_statement(table: &OpenRelation, policy: &Policy) -> (String, Option<String>) {
     let name = &policy.table_name;
     let columns = &policy.spec.columns;
     let rows = restrict_to_rows("t");
@@ -284,7 +289,11 @@ fn action_statement(table: &PgRelation, policy: &Policy) -> (String, Option<Stri
 /// Plain calls of `count`, `sum`, `min` and `max` are merged with the stored totals, and all other
 /// expressions go into GROUP BY. So PostgreSQL rejects (42803) `avg(x)` and `count(DISTINCT x)`,
 /// which cannot be merged.
-fn summarize(table: &PgRelation, summary: &str, expressions: &BTreeMap<String, String>) -> String {
+fn summarize(
+    table: &OpenRelation,
+    summary: &str,
+    expressions: &BTreeMap<String, String>,
+) -> String {
     let mut columns = Vec::new();
     let mut values = Vec::new();
     let mut merged = Vec::new();
@@ -329,13 +338,16 @@ fn summarize(table: &PgRelation, summary: &str, expressions: &BTreeMap<String, S
 
 /// Fails the batch of a policy from an earlier release whose expression does not mean what its
 /// author wrote. `label IS DISTINCT FROM 'legal hold'` would delete the citext `Legal Hold`.
-fn require_unchanged_meaning(table: &PgRelation, policy: &Policy) {
+fn require_unchanged_meaning(table: &OpenRelation, policy: &Policy) {
     if let Some(comparison) = changed_comparison(table, policy) {
         error::raise(comparison.refusal());
     }
 }
 
-pub(super) fn changed_comparison(table: &PgRelation, policy: &Policy) -> Option<FragileComparison> {
+pub(super) fn changed_comparison(
+    table: &OpenRelation,
+    policy: &Policy,
+) -> Option<FragileComparison> {
     let mut expressions = policy.spec.columns.values().chain(&policy.spec.condition);
     expressions.find_map(|sql| Expression::resolve(sql, table).changed_comparison())
 }

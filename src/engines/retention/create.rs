@@ -12,6 +12,7 @@ use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
 use crate::attachment::{check, side_tables, store};
 use crate::error::{self, retention as errors};
+use crate::pg::OpenRelation;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::catalog::side_table;
@@ -20,7 +21,6 @@ use crate::pg::query;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked};
 use crate::pg::trees::expression::Expression;
-use pgrx::PgRelation;
 use pgrx::prelude::*;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -164,7 +164,7 @@ pub(super) fn policy_name(given: Option<&str>, spec: &Retention) -> String {
     }
 }
 
-fn treats_same_values(table: &PgRelation, one: &Retention, other: &Retention) -> bool {
+fn treats_same_values(table: &OpenRelation, one: &Retention, other: &Retention) -> bool {
     // A stored condition has the casts that its columns needed then, as from `varchar` to `text`.
     let simplified = |spec: &Retention| {
         let condition = Expression::resolve(spec.condition.as_ref()?, table);
@@ -183,7 +183,7 @@ fn treats_same_values(table: &PgRelation, one: &Retention, other: &Retention) ->
 
 /// Refuses an unnamed policy that would end another one. The caller probably wants both. A policy
 /// that processes no row, because storing its comparison has changed the meaning, may be replaced.
-fn refuse_to_end(table: &PgRelation, new: &Retention, replaced: &[Policy]) {
+fn refuse_to_end(table: &OpenRelation, new: &Retention, replaced: &[Policy]) {
     let is_stopped = |old: &Policy| {
         attempt(|| batch::changed_comparison(table, old)).is_ok_and(|found| found.is_some())
     };
@@ -228,7 +228,7 @@ pub fn remove(table: pg_sys::Oid, name: &str) -> bool {
 /// `["address"]` maps `address` to a typed NULL. Raises 22023 if `columns` or the summary table
 /// does not fit the action.
 fn expressions(
-    table: &PgRelation,
+    table: &OpenRelation,
     spec: &Retention,
     columns: Option<Value>,
 ) -> BTreeMap<String, String> {

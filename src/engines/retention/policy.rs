@@ -6,12 +6,12 @@ use crate::attachment::store::{self, Attachment};
 use crate::attachment::table::Table;
 use crate::attachment::trigger;
 use crate::error::{self, retention as errors};
+use crate::pg::OpenRelation;
 use crate::pg::catalog::trigger_path::TriggerPath;
 use crate::pg::catalog::unpinned::TableWrite;
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::query;
-use pgrx::PgRelation;
 use pgrx::prelude::*;
 
 pub struct Policy {
@@ -65,7 +65,7 @@ pub fn all(table: Option<pg_sys::Oid>) -> Vec<Policy> {
 
 /// Opens a table with the lock mode `lock`. Raises an error if the current user lacks its owner's
 /// privileges, or if it is an audit log or one of a log's internal tables.
-pub fn open(table: pg_sys::Oid, lock: u32) -> PgRelation {
+pub fn open(table: pg_sys::Oid, lock: u32) -> OpenRelation {
     let relation = catalog::open_table(table, lock as pg_sys::LOCKMODE);
     catalog::require_owner(&relation);
     let guards = ["audit_append", "audit_append_only", "audit_protect"];

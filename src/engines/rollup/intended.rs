@@ -10,6 +10,7 @@ use crate::error::{self, rollup as errors};
 use crate::pg::rows::row::{SavedValues, StoredColumn, TriggerTuple, is_same};
 use std::cell::{Cell, RefCell};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use std::mem::DropGuard;
 
 backend_state! {
     /// The protected values of the row that is between our first and last BEFORE triggers.
@@ -21,7 +22,7 @@ backend_state! {
 /// Runs an UPDATE of `parent`, and raises an error if a trigger has cancelled or altered its change
 /// of a protected rollup. A trigger can cause another such UPDATE, which gets its own state.
 pub fn require_stored<T>(parent: &str, update: impl FnOnce() -> T) -> T {
-    let _restore = scopeguard::guard((SAVED.take(), BALANCE.take()), |(saved, balance)| {
+    let _restore = DropGuard::new((SAVED.take(), BALANCE.take()), |(saved, balance)| {
         SAVED.set(saved);
         BALANCE.set(balance);
     });

@@ -14,6 +14,7 @@ use super::queries::rollup_sql::{Method, RollupSql};
 use super::spec::{Rollup, RollupKind, Rollups, Sort};
 use crate::attachment::table::Table;
 use crate::error::{self, rollup as errors};
+use crate::pg::OpenRelation;
 use crate::pg::catalog::column_value::base_type;
 use crate::pg::catalog::defaults;
 use crate::pg::catalog::lookup::{self, RelationName};
@@ -22,7 +23,6 @@ use crate::pg::catalog::{columns, constraints, operators, triggers};
 use crate::pg::query::Snapshot;
 use crate::pg::trees::expression::{Expression, with_explicit_casts};
 use crate::pg::trees::indexed_value;
-use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use std::collections::BTreeSet;
 
@@ -31,7 +31,7 @@ const FRACTIONS: [Oid; 3] = [pg_sys::NUMERICOID, pg_sys::FLOAT4OID, pg_sys::FLOA
 
 /// Groups a child table's rollups by parent table, `at_commit` option and key, and sorts the groups
 /// by these three. One UPDATE maintains all rollups of a group.
-pub fn groups(spec: &Rollups, child: &PgRelation) -> Vec<Group> {
+pub fn groups(spec: &Rollups, child: &OpenRelation) -> Vec<Group> {
     fn grouping_key<'a>(rollup: &&'a Rollup) -> (&'a String, bool, &'a [(String, String)]) {
         (&rollup.parent, rollup.at_commit, &rollup.key)
     }
@@ -76,7 +76,7 @@ fn may_read_computed_column(group: &Group) -> bool {
         || triggers::has_application_trigger(&[table], before_update)
 }
 
-fn resolve_group(rollups: &[&Rollup], child: &PgRelation) -> Group {
+fn resolve_group(rollups: &[&Rollup], child: &OpenRelation) -> Group {
     let first = rollups[0];
     let child_name = qualified_name(child);
     let Some(parent) = find_table(&first.parent) else {
@@ -180,7 +180,7 @@ pub fn primary_key(table: Oid) -> Vec<String> {
 
 /// Returns the columns that identify a parent row: its primary key, or the rollup's key if the
 /// primary key is missing or deferrable.
-fn identity(parent: &PgRelation, keys: &[KeyColumns]) -> Vec<ParentIdentityColumn> {
+fn identity(parent: &OpenRelation, keys: &[KeyColumns]) -> Vec<ParentIdentityColumn> {
     let mut columns = primary_key(parent.oid());
     if columns.is_empty() {
         let own = keys.iter().map(|key| key.parent_column.name.clone());
@@ -199,9 +199,9 @@ fn identity(parent: &PgRelation, keys: &[KeyColumns]) -> Vec<ParentIdentityColum
 }
 
 fn resolve_key(
-    child: &PgRelation,
+    child: &OpenRelation,
     reference: &str,
-    parent: &PgRelation,
+    parent: &OpenRelation,
     key: &str,
     is_copy: bool,
 ) -> KeyColumns {
@@ -244,8 +244,8 @@ fn resolve_key(
 /// rollup's argument, order and filter use.
 fn resolve_rollup(
     rollup: &Rollup,
-    child: &PgRelation,
-    parent: &PgRelation,
+    child: &OpenRelation,
+    parent: &OpenRelation,
     keys: &[KeyColumns],
     reads: &mut Vec<String>,
 ) -> RollupSql {
@@ -422,7 +422,7 @@ fn comparison(key: &KeyColumns) -> Comparison {
 
 /// Returns the sort keys of `min`, `max`, `first` or `last`. For `first` and `last`, the child's
 /// primary key breaks ties, or the value's text if that key is missing or deferrable.
-fn order(rollup: &Rollup, value: &str, child: &PgRelation) -> Vec<Sort> {
+fn order(rollup: &Rollup, value: &str, child: &OpenRelation) -> Vec<Sort> {
     match rollup.kind {
         RollupKind::Min | RollupKind::Max => vec![Sort::ascending(value.to_owned())],
         RollupKind::First | RollupKind::Last => {
@@ -453,7 +453,7 @@ fn average_by_division(
     average: &Rollup,
     all: &[&Rollup],
     resolved: &[RollupSql],
-    child: &PgRelation,
+    child: &OpenRelation,
 ) -> Option<Method> {
     if average.kind != RollupKind::Average || average.pending {
         return None;
@@ -494,7 +494,7 @@ fn scale(of: (Oid, i32)) -> i32 {
 }
 
 /// Raises 42703 if `table` lacks the column. The error also reports `child`, whose rollups need it.
-fn column(table: &PgRelation, name: &str, child: &PgRelation) -> Column {
+fn column(table: &OpenRelation, name: &str, child: &OpenRelation) -> Column {
     if !catalog::has_column(table, name) {
         error::raise(errors::column_missing(
             name,
@@ -506,7 +506,7 @@ fn column(table: &PgRelation, name: &str, child: &PgRelation) -> Column {
 }
 
 /// Returns the column's default as SQL if it is immutable, so `None` for `now()`.
-pub fn constant_default(parent: &PgRelation, column: &str) -> Option<String> {
+pub fn constant_default(parent: &OpenRelation, column: &str) -> Option<String> {
     let default = defaults::effective(parent.oid(), &catalog::column(parent, column))?;
     Expression::resolve(&default, parent)
         .is_immutable
@@ -515,7 +515,7 @@ pub fn constant_default(parent: &PgRelation, column: &str) -> Option<String> {
 
 /// Returns the rollup's value for a parent without children, as SQL: 0 for counts and sums, and
 /// otherwise the column's constant default. `None` means NULL.
-pub fn empty_value(rollup: &Rollup, parent: &PgRelation) -> Option<String> {
+pub fn empty_value(rollup: &Rollup, parent: &OpenRelation) -> Option<String> {
     if rollup.kind.starts_at_zero() {
         Some("0".to_owned())
     } else {

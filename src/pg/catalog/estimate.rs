@@ -1,13 +1,13 @@
 //! Reads the planner's estimate of a table's size.
 
+use crate::pg::OpenRelation;
 use crate::pg::catalog::{self, lookup};
-use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 
 /// Returns the number of rows that the planner expects in a table and its partitions.
 pub fn rows(table: Oid) -> f64 {
     let family = lookup::partitions(table).into_iter().chain([table]);
-    let estimate = |relation: PgRelation| {
+    let estimate = |relation: OpenRelation| {
         let (mut pages, mut rows, mut all_visible) = (0, 0.0, 0.0);
         // SAFETY: the relation is open and locked. The array for the column widths is optional.
         unsafe {

@@ -30,10 +30,11 @@ pub mod view_columns;
 pub use columns::Column;
 
 use crate::error;
+use crate::pg::OpenRelation;
 use crate::pg::context::with_standard_sql;
 use crate::pg::rows::row::StoredColumn;
+use pgrx::pg_sys;
 use pgrx::prelude::*;
-use pgrx::{PgRelation, pg_sys};
 use std::ffi::{CStr, CString};
 
 /// Returns the name as SQL writes it, with quotes only if it needs them.
@@ -66,7 +67,7 @@ fn quoted_list(items: impl IntoIterator<Item: AsRef<str>>, quote: fn(&str) -> St
 }
 
 /// Returns the quoted `schema.table`, whatever the search path is.
-pub fn qualified_name(relation: &PgRelation) -> String {
+pub fn qualified_name(relation: &OpenRelation) -> String {
     quote_qualified(&relation.namespace(), &relation.name())
 }
 
@@ -87,31 +88,31 @@ pub fn find_named(schema: &CStr, name: &CStr) -> Option<pg_sys::Oid> {
 }
 
 /// Opens an ordinary or partitioned table for reading.
-pub fn open(table: pg_sys::Oid) -> PgRelation {
+pub fn open(table: pg_sys::Oid) -> OpenRelation {
     open_table(table, pg_sys::AccessShareLock as pg_sys::LOCKMODE)
 }
 
 /// Opens a relation, or returns `None` if it was dropped, also while this session waited for the
 /// lock.
-pub fn try_open(oid: pg_sys::Oid, lock: pg_sys::LOCKMODE) -> Option<PgRelation> {
+pub fn try_open(oid: pg_sys::Oid, lock: pg_sys::LOCKMODE) -> Option<OpenRelation> {
     // SAFETY: any OID is acceptable. The first lock keeps the relation from being dropped until the
     // second is taken, which the result gives back when it is dropped.
     unsafe {
         let first = pg_sys::try_relation_open(oid, lock);
         first.as_ref()?;
-        let relation = PgRelation::with_lock(oid, lock);
+        let relation = OpenRelation::with_lock(oid, lock);
         pg_sys::relation_close(first, lock);
         Some(relation)
     }
 }
 
 /// Opens a relation with `lock`, or raises 42P01 if it was dropped.
-pub fn open_relation(oid: pg_sys::Oid, lock: pg_sys::LOCKMODE) -> PgRelation {
+pub fn open_relation(oid: pg_sys::Oid, lock: pg_sys::LOCKMODE) -> OpenRelation {
     try_open(oid, lock).unwrap_or_else(|| error::raise(error::undefined_relation(oid.to_u32())))
 }
 
 /// Opens an ordinary or partitioned table with `lock`, or raises 42809.
-pub fn open_table(oid: pg_sys::Oid, lock: pg_sys::LOCKMODE) -> PgRelation {
+pub fn open_table(oid: pg_sys::Oid, lock: pg_sys::LOCKMODE) -> OpenRelation {
     let relation = open_relation(oid, lock);
     if !(relation.is_table() || relation.is_partitioned_table()) {
         error::raise(error::not_a_table(&qualified_name(&relation)));
@@ -120,19 +121,19 @@ pub fn open_table(oid: pg_sys::Oid, lock: pg_sys::LOCKMODE) -> PgRelation {
 }
 
 /// Checks whether `role` owns the relation, inherits its owner's privileges, or is a superuser.
-pub fn is_owner(relation: &PgRelation, role: pg_sys::Oid) -> bool {
+pub fn is_owner(relation: &OpenRelation, role: pg_sys::Oid) -> bool {
     let owner = owner(relation);
     // SAFETY: has_privs_of_role reads the role catalog; any two OIDs are acceptable.
     unsafe { pg_sys::has_privs_of_role(role, owner) }
 }
 
-pub fn owner(relation: &PgRelation) -> pg_sys::Oid {
+pub fn owner(relation: &OpenRelation) -> pg_sys::Oid {
     // SAFETY: rd_rel of an open relation points to its pg_class row.
     unsafe { (*(*relation.as_ptr()).rd_rel).relowner }
 }
 
 /// Raises 42501 unless the current user owns the table.
-pub fn require_owner(relation: &PgRelation) {
+pub fn require_owner(relation: &OpenRelation) {
     // SAFETY: GetUserId only reads backend state.
     if !is_owner(relation, unsafe { pg_sys::GetUserId() }) {
         error::raise(error::not_owner(&qualified_name(relation)));
@@ -146,7 +147,7 @@ pub fn require_own_table(table: pg_sys::Oid) {
 }
 
 /// Returns a column, or raises 42703 with its name and the table's.
-pub fn column(relation: &PgRelation, name: &str) -> Column {
+pub fn column(relation: &OpenRelation, name: &str) -> Column {
     relation
         .tuple_desc()
         .iter()
@@ -155,7 +156,7 @@ pub fn column(relation: &PgRelation, name: &str) -> Column {
         .unwrap_or_else(|| error::raise(error::undefined_column(&qualified_name(relation), name)))
 }
 
-pub fn has_column(relation: &PgRelation, name: &str) -> bool {
+pub fn has_column(relation: &OpenRelation, name: &str) -> bool {
     let columns = relation.tuple_desc();
     columns
         .iter()
@@ -256,7 +257,7 @@ pub fn may_use_schema(schema: pg_sys::Oid) -> bool {
 /// The trigger that fired, and its table.
 pub struct TriggerIdentity {
     pub oid: pg_sys::Oid,
-    pub relation: PgRelation,
+    pub relation: OpenRelation,
     pub is_before: bool,
 }
 
@@ -266,7 +267,7 @@ pub fn trigger_identity(trigger: &PgTrigger) -> TriggerIdentity {
     let (oid, relation) = unsafe {
         (
             (*data.tg_trigger).tgoid,
-            PgRelation::from_pg(data.tg_relation),
+            OpenRelation::from_pg(data.tg_relation),
         )
     };
     TriggerIdentity {

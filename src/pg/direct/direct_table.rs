@@ -10,9 +10,9 @@ use crate::pg::rows::column_default::{ColumnDefault, DefaultEvaluator};
 use crate::pg::rows::transition_tables::read_values;
 use crate::pg::rows::varlena_bytes;
 use crate::pg::transaction::advisory_lock::{self, LockTarget};
-use crate::pg::{catalog, claims};
+use crate::pg::{OpenRelation, catalog, claims};
+use pgrx::IntoDatum;
 use pgrx::pg_sys::{self, Datum, Oid};
-use pgrx::{IntoDatum, PgRelation};
 use rustc_hash::FxBuildHasher;
 use std::cell::Cell;
 use std::ffi::CString;
@@ -96,7 +96,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         let evaluator = (!self.layout.added.is_empty()).then(DefaultEvaluator::new);
         let default = |_, name: &str| {
             // SAFETY: the relation is open.
-            let table = unsafe { PgRelation::from_pg(self.table.relation) };
+            let table = unsafe { OpenRelation::from_pg(self.table.relation) };
             evaluator
                 .as_ref()?
                 .value(&ColumnDefault::of(&[table], name))
@@ -207,7 +207,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
 
     fn refuse(&self, reason: &str) -> ! {
         // SAFETY: the relation is open.
-        let table = unsafe { PgRelation::from_pg(self.table.relation) };
+        let table = unsafe { OpenRelation::from_pg(self.table.relation) };
         let name = catalog::qualified_name(&table);
         error::raise(error::audit::altered_side_table(&name, reason))
     }

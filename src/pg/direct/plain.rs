@@ -2,9 +2,10 @@
 //! only, which looks up no name. Plain work needs no safe search path, and what is compiled for it
 //! stays right in later transactions.
 
+use crate::pg::OpenRelation;
 use crate::pg::catalog::lookup::{is_builtin, text};
 use pgrx::pg_sys::{self, Node, NodeTag, Oid};
-use pgrx::{PgList, PgRelation, pg_guard};
+use pgrx::{PgList, pg_guard};
 use std::ffi::c_void;
 
 /// The plain functions that are not immutable.
@@ -109,7 +110,7 @@ pub(in crate::pg) unsafe fn is_plain_table(
     // SAFETY: each array of the relation's description has the length that stands beside it. The
     // trees are copied before anything reads the catalog, which can replace that description.
     unsafe {
-        let table = PgRelation::from_pg(relation);
+        let table = OpenRelation::from_pg(relation);
         let is_plain_column = |column: pg_sys::FormData_pg_attribute| {
             column.attisdropped || is_builtin(column.atttypid) && column.attgenerated == 0
         };

@@ -8,6 +8,7 @@ use super::statement::Statement;
 use super::text::Uncached;
 use rustc_hash::FxHashMap;
 use std::cell::RefCell;
+use std::mem::DropGuard;
 use std::rc::Rc;
 
 /// A statement is prepared after this many runs, so that a short call prepares nothing.
@@ -86,6 +87,6 @@ impl Query for Repeated<'_> {
 pub fn keeping_plans<T>(work: impl FnOnce() -> T) -> T {
     // A trigger of an enclosing call may have started this one.
     let enclosing = KEPT.replace(Some(KeptPlans::default()));
-    let _restore = scopeguard::guard(enclosing, |plans| KEPT.set(plans));
+    let _restore = DropGuard::new(enclosing, |plans| KEPT.set(plans));
     work()
 }

@@ -1,9 +1,9 @@
 //! Evaluates a CHECK constraint for the new row of a BEFORE trigger, as the current user, as
 //! PostgreSQL does later.
 
+use crate::pg::OpenRelation;
 use crate::pg::rows::column_default::OwnMemory;
 use crate::pg::utf8;
-use pgrx::PgRelation;
 use pgrx::prelude::*;
 use std::cell::OnceCell;
 use std::ffi::CStr;
@@ -17,7 +17,7 @@ pub struct CheckConstraint {
 
 impl CheckConstraint {
     /// Returns the constraints that PostgreSQL enforces on a table.
-    pub fn all(table: &PgRelation) -> Vec<CheckConstraint> {
+    pub fn all(table: &OpenRelation) -> Vec<CheckConstraint> {
         // SAFETY: the relation is open, and `CheckConstraintFetch` has filled `num_check` entries
         // of its descriptor with NUL-terminated texts. Nothing here reads the catalog, so no
         // invalidation replaces the descriptor meanwhile.

@@ -1,7 +1,8 @@
 //! Evaluates the default of a column for each row, with a plan that is made once.
 
+use crate::pg::OpenRelation;
 use crate::pg::unwinding::garbage::{self, Garbage};
-use pgrx::{PgRelation, pg_sys};
+use pgrx::pg_sys;
 
 pub enum ColumnDefault {
     /// NULL, or a value that is the same for each row.
@@ -13,7 +14,7 @@ impl ColumnDefault {
     /// Plans the default of column `name`, from the first of `tables` that defines one, in the
     /// current memory context. A generated column gives NULL, because its expression reads a row,
     /// which a [`DefaultEvaluator`] lacks.
-    pub fn of(tables: &[PgRelation], name: &str) -> ColumnDefault {
+    pub fn of(tables: &[OpenRelation], name: &str) -> ColumnDefault {
         let columns: Vec<_> = tables
             .iter()
             .filter_map(|table| {

@@ -7,10 +7,11 @@
 //! The test is `an_upsert_with_a_new_protected_key_fails`.
 
 use super::unique_conflict::columns_of_key;
+use crate::pg::OpenRelation;
 use crate::pg::catalog::lookup;
 use crate::pg::trees::nodes::is_a;
+use pgrx::PgList;
 use pgrx::pg_sys::{self, NodeTag, Oid};
-use pgrx::{PgList, PgRelation};
 
 /// Returns one of the `replaced` columns if the running upsert has sent a value for it, and can
 /// conflict only on keys with such a column. A repetition of that upsert cannot find its row.
@@ -72,7 +73,7 @@ unsafe fn sent_key_of(
     unsafe {
         let index = PgList::<()>::from_pg(plan.resultRelations).get_int(0)?;
         let target = *(*state).es_result_relations.add(index as usize - 1);
-        let table = PgRelation::from_pg(target.as_ref()?.ri_RelationDesc);
+        let table = OpenRelation::from_pg(target.as_ref()?.ri_RelationDesc);
         if !tables.contains(&table.oid()) {
             return None;
         }

@@ -16,10 +16,11 @@
 //! UPDATE does. The test is `a_merge_that_would_lose_a_moved_row_is_refused`.
 
 use crate::error;
+use crate::pg::OpenRelation;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::rows::transition_tables::{read_values, start_reading};
 use pgrx::pg_sys::{self, CommandId, Oid, TransactionId};
-use pgrx::{PgRelation, PgTrigger, varlena};
+use pgrx::{PgTrigger, varlena};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::cell::RefCell;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -78,7 +79,7 @@ pub fn watch(trigger: &PgTrigger) -> bool {
     is(pg_sys::TRIGGER_TYPE_BEFORE | pg_sys::TRIGGER_TYPE_INSERT)
 }
 
-fn with_notes<T>(table: &PgRelation, work: impl FnOnce(&mut Notes, StatementWrite) -> T) -> T {
+fn with_notes<T>(table: &OpenRelation, work: impl FnOnce(&mut Notes, StatementWrite) -> T) -> T {
     // SAFETY: the triggers of INSERT, UPDATE and DELETE run under the snapshot of their statement.
     // Taking the id early changes nothing for a statement that writes.
     let (transaction, command) = unsafe {
@@ -104,7 +105,7 @@ pub fn is_move(trigger: &PgTrigger) -> bool {
     !row.is_null() && unsafe { (*(*row).t_data).t_ctid.ip_posid == MOVED }
 }
 
-fn note_if_moved(trigger: &PgTrigger, partition: &PgRelation) {
+fn note_if_moved(trigger: &PgTrigger, partition: &OpenRelation) {
     let data = trigger.trigger_data();
     // SAFETY: a row trigger has its row in a slot of the partition.
     let row = is_move(trigger).then(|| unsafe { hash(partition, data.tg_trigslot) });
@@ -115,7 +116,7 @@ fn note_if_moved(trigger: &PgTrigger, partition: &PgRelation) {
     }
 }
 
-fn require_moved_rows(trigger: &PgTrigger, table: &PgRelation) {
+fn require_moved_rows(trigger: &PgTrigger, table: &OpenRelation) {
     let (is_complete, mut writes) = with_notes(table, |notes, write| {
         let own = notes.moved.keys().filter(|other| other.0 == write.0);
         let is_complete = notes.inserts.get(&write) == Some(&true);
@@ -153,7 +154,7 @@ fn require_moved_rows(trigger: &PgTrigger, table: &PgRelation) {
 ///
 /// # Safety
 /// The slot holds a row of the table.
-unsafe fn hash(table: &PgRelation, slot: *mut pg_sys::TupleTableSlot) -> u64 {
+unsafe fn hash(table: &OpenRelation, slot: *mut pg_sys::TupleTableSlot) -> u64 {
     let (columns, mut sum) = (table.tuple_desc(), 0_u64);
     // SAFETY: the deformed slot has a value and a flag for each column. Each value has its column's
     // length.

@@ -3,13 +3,13 @@
 //! PostgreSQL does not tell a trigger that a referential action fired it. We infer that when the
 //! old values reference a key that no longer exists.
 
+use crate::pg::OpenRelation;
 use crate::pg::catalog::constraints::{self, ForeignKey};
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, Column, lookup, operators, quote_ident};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Statement};
 use crate::pg::rows::row::{StoredColumn, TriggerTuple};
-use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use std::cell::OnceCell;
 
@@ -38,7 +38,7 @@ impl Cacheable for Actions {
 
 /// Checks in a BEFORE UPDATE trigger whether keeping the old value of a column would undo a foreign
 /// key's action, such as SET NULL on `author_id` after the author was deleted.
-pub fn must_change(table: &PgRelation, old: &TriggerTuple, column: i16) -> bool {
+pub fn must_change(table: &OpenRelation, old: &TriggerTuple, column: i16) -> bool {
     // SAFETY: reads a flag of this backend. Foreign keys and our `RoleSwitch` set it for their
     // queries, so a client's own UPDATE returns here.
     if !unsafe { pg_sys::InNoForceRLSOperation() } {
@@ -68,7 +68,7 @@ impl Actions {
 }
 
 impl ReferenceQuery {
-    fn of(table: &PgRelation, key: &ForeignKey) -> Option<ReferenceQuery> {
+    fn of(table: &OpenRelation, key: &ForeignKey) -> Option<ReferenceQuery> {
         let referenced = catalog::open(key.referenced);
         let (own, other) = (
             columns(table, &key.columns)?,
@@ -107,7 +107,7 @@ impl ReferenceQuery {
     }
 }
 
-fn columns(table: &PgRelation, numbers: &[i16]) -> Option<Vec<Column>> {
+fn columns(table: &OpenRelation, numbers: &[i16]) -> Option<Vec<Column>> {
     let names = numbers
         .iter()
         .map(|one| lookup::column_name(table.oid(), *one));

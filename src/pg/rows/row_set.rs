@@ -2,16 +2,17 @@
 //! as bytes.
 
 use super::varlena_bytes;
+use crate::pg::OpenRelation;
 use crate::pg::catalog::{self, Column};
 use crate::pg::query::Connection;
 use crate::pg::rows::row::{StoredColumn, is_same};
 use pgrx::datum::DatumWithOid;
-use pgrx::{PgRelation, PgTrigger, pg_sys};
+use pgrx::{PgTrigger, pg_sys};
 
 /// Rows of one table.
 pub struct RowSet {
     store: *mut pg_sys::Tuplestorestate,
-    pub table: PgRelation,
+    pub table: OpenRelation,
     is_own: bool,
 }
 
@@ -32,7 +33,7 @@ impl RowChanges {
             let set = (!store.is_null()).then(|| RowSet {
                 store,
                 // SAFETY: the relation of a trigger is open while the trigger runs.
-                table: unsafe { PgRelation::from_pg(data.tg_relation) },
+                table: unsafe { OpenRelation::from_pg(data.tg_relation) },
                 is_own: false,
             });
             set.filter(|set| set.count() > 0)
@@ -87,7 +88,7 @@ impl RowChanges {
 
 impl RowSet {
     /// Returns an empty set, which moves to a temporary file beyond `work_mem`.
-    pub(in crate::pg) fn new(table: PgRelation) -> RowSet {
+    pub(in crate::pg) fn new(table: OpenRelation) -> RowSet {
         RowSet {
             // SAFETY: `drop` or the transaction's abort frees the store.
             store: unsafe { pg_sys::tuplestore_begin_heap(false, false, pg_sys::work_mem) },
@@ -200,17 +201,17 @@ impl Drop for RowSet {
 /// Copies some columns of a table's rows into rows of the same table, or of the partitioned table
 /// above it. The other columns are NULL.
 pub(in crate::pg) struct Copier {
-    to: PgRelation,
+    to: OpenRelation,
     /// Each column's number in the source, and the column in the copy.
     pub columns: Vec<(i16, StoredColumn)>,
 }
 
 impl Copier {
-    pub fn new(from: &PgRelation, to: pg_sys::Oid, columns: &[String]) -> Copier {
+    pub fn new(from: &OpenRelation, to: pg_sys::Oid, columns: &[String]) -> Copier {
         let to = if to == from.oid() {
             // SAFETY: the relation is open, so it exists and is locked. Locking it again would cost
             // more than to copy a row.
-            unsafe { PgRelation::open(to) }
+            unsafe { OpenRelation::open(to) }
         } else {
             catalog::open(to)
         };

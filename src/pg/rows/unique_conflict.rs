@@ -6,9 +6,10 @@
 //! because `lower` is not leakproof.
 
 use super::row::{StoredColumn, TriggerTuple, is_same};
+use crate::pg::OpenRelation;
 use crate::pg::query::record;
 use crate::pg::trees::tree;
-use pgrx::{PgRelation, pg_sys};
+use pgrx::pg_sys;
 use std::iter::zip;
 use std::ptr::null_mut;
 
@@ -31,7 +32,7 @@ pub struct Conflict {
 }
 
 /// Returns the columns that the valid, non-deferrable unique indexes of the trigger's table use.
-pub fn key_columns(table: &PgRelation) -> Vec<i16> {
+pub fn key_columns(table: &OpenRelation) -> Vec<i16> {
     let indexes = table.indices(pg_sys::AccessShareLock as _);
     // SAFETY: each index is open.
     let columns = indexes.flat_map(|index| unsafe { columns_of_key(index.as_ptr()) });
@@ -91,7 +92,7 @@ pub fn find(new: &TriggerTuple, wanted: ConflictSearch) -> Vec<Conflict> {
         }
 
         // The INSERT holds this lock on each index already.
-        let found = PgRelation::from_pg(table)
+        let found = OpenRelation::from_pg(table)
             .indices(pg_sys::RowExclusiveLock as _)
             .filter_map(|index| search(table, index.as_ptr(), state, wanted))
             .collect();

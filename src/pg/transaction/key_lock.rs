@@ -6,11 +6,11 @@
 //!
 //! The test is `the_missing_parents_of_two_rollups_are_locked_in_one_order`.
 
+use crate::pg::OpenRelation;
 use crate::pg::catalog;
 use crate::pg::transaction::advisory_lock::{self, LockTarget};
 use crate::pg::transaction::deferred;
 use crate::pg::transaction::rollback;
-use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Datum, Oid, SubTransactionId};
 use rustc_hash::FxHashMap;
 use std::cell::RefCell;
@@ -75,8 +75,8 @@ pub fn acquire(table: Oid, mut keys: Vec<i64>) {
 
 /// Returns the primary key's index, and the copy that REINDEX CONCURRENTLY has beside it. Each is
 /// written as soon as it is ready, so two transactions always have an index in common.
-fn key_indexes(store: &PgRelation) -> Vec<PgRelation> {
-    let is_key = |index: &PgRelation| {
+fn key_indexes(store: &OpenRelation) -> Vec<OpenRelation> {
+    let is_key = |index: &OpenRelation| {
         // SAFETY: the index is open, and `indkey` has an element for each of its columns.
         unsafe {
             let form = &*(*index.as_ptr()).rd_index;
@@ -88,7 +88,7 @@ fn key_indexes(store: &PgRelation) -> Vec<PgRelation> {
     indexes.filter(is_key).collect()
 }
 
-fn insert_and_delete(store: &PgRelation, indexes: &[PgRelation], table: Oid, keys: &[i64]) {
+fn insert_and_delete(store: &OpenRelation, indexes: &[OpenRelation], table: Oid, keys: &[i64]) {
     let store = store.as_ptr();
     // SAFETY: all relations are open and locked. Each index has the table's first two columns, an
     // oid and a bigint, and the arrays have an entry for each column of the table. _bt_doinsert
@@ -98,7 +98,7 @@ fn insert_and_delete(store: &PgRelation, indexes: &[PgRelation], table: Oid, key
     unsafe {
         pg_sys::LockRelationOid((*store).rd_id, pg_sys::RowExclusiveLock as _);
         let describe =
-            |index: &PgRelation| (index.as_ptr(), pg_sys::BuildIndexInfo(index.as_ptr()));
+            |index: &OpenRelation| (index.as_ptr(), pg_sys::BuildIndexInfo(index.as_ptr()));
         let indexes: Vec<_> = indexes.iter().map(describe).collect();
         let count = ((*(*store).rd_att).natts as usize).max(2);
         let (mut values, mut nulls) = (vec![Datum::null(); count], vec![true; count]);

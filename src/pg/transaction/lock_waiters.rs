@@ -10,6 +10,7 @@ use crate::pg::query;
 use crate::pg::transaction;
 use pgrx::PgSqlErrorCode;
 use pgrx::pg_sys::{self, LOCKMASK, LOCKTAG, Oid};
+use std::mem::DropGuard;
 use std::sync::atomic::{AtomicPtr, Ordering};
 
 const INDEXES: &str = "SELECT indexrelid FROM pg_index WHERE indrelid = $1";
@@ -29,7 +30,7 @@ static HELD: AtomicPtr<Vec<HeldLock>> = AtomicPtr::new(std::ptr::null_mut());
 pub fn unless_blocking<T>(work: impl FnOnce() -> T) -> Option<T> {
     let mut held = held_locks();
     let before = HELD.swap(&raw mut held, Ordering::SeqCst);
-    scopeguard::defer!(HELD.store(before, Ordering::SeqCst));
+    let _restore = DropGuard::new(before, |before| HELD.store(before, Ordering::SeqCst));
     // SAFETY: reads a setting of this backend.
     let interval = (unsafe { pg_sys::DeadlockTimeout } / 10).max(5);
     match TIMER.attempt(transaction::clock(), interval, work) {

@@ -7,11 +7,10 @@
 
 use super::nodes::{cast, is_a, items, nth, pointers};
 use super::view_inputs::copy_of_query;
-use crate::error;
+use crate::error::{self, ErrorReport};
 use crate::pg::catalog::lookup::is_builtin;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{operators, type_name};
-use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::pg_sys::{self, CoercionForm, Node, NodeTag, Oid, OpExpr};
 use pgrx::{PgList, pg_guard};
 use std::ffi::c_void;

@@ -4,7 +4,7 @@
 use crate::attachment::feature::{Consent, ConsentRule};
 use crate::engines::audit::image::plain_text;
 use crate::engines::audit::{ENTRY_SETTINGS, Operation, key};
-use crate::error::{self, undo as errors};
+use crate::error::{self, ErrorReport, undo as errors};
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::undo::model::consent_source::ConsentSource;
@@ -13,7 +13,7 @@ use crate::undo::model::plan::UndoPlan;
 use crate::undo::model::request::UndoRequest;
 use crate::undo::model::target::{UndoRowId, UndoTarget};
 use crate::undo::model::write::{UndoWrite, by_table};
-use pgrx::pg_sys::{Oid, panic::ErrorReport};
+use pgrx::pg_sys::Oid;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::rc::Rc;

@@ -10,7 +10,7 @@ use crate::engines::audit::Operation;
 use crate::engines::audit::layout::EntryLayout;
 use crate::engines::person::starts::marks;
 use crate::error::{self, undo as errors};
-use crate::pg::violation_advice::with_advice;
+use crate::pg::unwinding::violation_advice::with_advice;
 use crate::undo::checking::live_rows;
 use crate::undo::checking::trigger_values::TriggerValues;
 use crate::undo::guards;

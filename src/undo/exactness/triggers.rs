@@ -6,13 +6,14 @@
 
 use crate::attachment::feature::DerivedData;
 use crate::engines::audit::{Operation, table_name};
+use crate::error::ErrorReport;
 use crate::error::undo as errors;
 use crate::pg::catalog::quote_ident;
 use crate::pg::catalog::triggers::{self, ApplicationTrigger};
 use crate::undo::model::findings::Findings;
 use crate::undo::model::plan::UndoPlan;
 use crate::undo::model::write::{UndoWrite, by_table};
-use pgrx::pg_sys::{self, Oid, panic::ErrorReport};
+use pgrx::pg_sys::{self, Oid};
 
 /// The application's triggers that some writes can fire.
 #[derive(Default)]

@@ -9,9 +9,10 @@ use super::stay::Stay;
 use super::target::UndoTarget;
 use super::write::UndoWrite;
 use crate::engines::audit::table_name;
+use crate::error::ErrorReport;
 use crate::error::undo as errors;
 use pgrx::PgLogLevel;
-use pgrx::pg_sys::{Oid, panic::ErrorReport};
+use pgrx::pg_sys::Oid;
 use std::collections::BTreeMap;
 
 #[derive(Default)]

@@ -29,13 +29,12 @@ use super::model::request::{INEXACT, SET_NULL, SKIP, UndoRequest};
 use super::model::stay::{StayReason, joined_causes};
 use crate::attachment::literal::text_array;
 use crate::engines::audit::{current_log, table_name};
-use crate::error::{self, undo as errors};
+use crate::error::{self, ErrorReport, undo as errors};
 use crate::pg::query::{self, Unpinned};
 use crate::pg::transaction::subtransaction::{attempt_unless_locked, run_and_roll_back};
 use attempt::UndoResult;
 use lines::RevertLine;
 use pgrx::PgLogLevel;
-use pgrx::pg_sys::panic::ErrorReport;
 use std::collections::{BTreeSet, HashSet};
 
 /// Returns what [`revert`] would return, and changes nothing. Warns if that call would fail

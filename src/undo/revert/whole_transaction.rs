@@ -2,7 +2,7 @@
 
 use super::{attempt, explained, lines, selection, unconfirmed};
 use crate::engines::audit::table_name;
-use crate::error::{self, undo as errors};
+use crate::error::{self, ErrorReport, undo as errors};
 use crate::undo::model::confirmation::Confirmation;
 use crate::undo::model::outcome::UndoneRow;
 use crate::undo::model::request::{UndoRequest, UndoSelection};
@@ -10,7 +10,7 @@ use crate::undo::model::stay::{Stay, StayReason};
 use crate::undo::reading::already_undone;
 use crate::undo::reading::entries::{self, LoggedTransaction};
 use pgrx::PgSqlErrorCode;
-use pgrx::pg_sys::{Oid, panic::ErrorReport};
+use pgrx::pg_sys::Oid;
 
 /// Returns the written rows.
 pub fn undo(target: Oid, entry: &str) -> Vec<UndoneRow> {

@@ -2,13 +2,12 @@
 
 use crate::attachment::secrets;
 use crate::engines::audit::Operation;
-use crate::error::{self, undo as errors};
+use crate::error::{self, ErrorReport, undo as errors};
 use crate::pg::catalog::{quote_ident, triggers};
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use crate::undo::model::target::UndoTarget;
 use crate::undo::model::write::{UndoWrite, by_table};
 use pgrx::PgSqlErrorCode;
-use pgrx::pg_sys::panic::ErrorReport;
 
 /// Refuses to insert a row that lacks a value for a NOT NULL column without a default, unless the
 /// table has a BEFORE INSERT trigger, which may supply it.

@@ -7,13 +7,13 @@ use crate::attachment::{store, trigger};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
+use crate::pg::OpenRelation;
 use crate::pg::catalog;
-use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 
 /// Looks up the recording's log by its stored name, without checking that the table found is still
 /// an audit log.
-pub fn log_of(table: &PgRelation, recording: &Recording) -> Option<Oid> {
+pub fn log_of(table: &OpenRelation, recording: &Recording) -> Option<Oid> {
     let schema = recording
         .schema
         .clone()

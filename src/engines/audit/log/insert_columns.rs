@@ -5,9 +5,9 @@
 use super::Log;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Mapping;
+use crate::pg::OpenRelation;
 use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{self, Column, columns, defaults, triggers};
-use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use std::collections::BTreeMap;
 
@@ -122,7 +122,7 @@ pub fn default_of(log: Oid, field: &InsertColumn) -> Option<String> {
 
 /// Returns the default mapping, which recognizes log columns by name: `old_data` gets the old row,
 /// `record_id` its key, and so on. Columns with unknown names get no source.
-pub fn by_column_names(table: &PgRelation, log: &Log, exclude: &[String]) -> Mapping {
+pub fn by_column_names(table: &OpenRelation, log: &Log, exclude: &[String]) -> Mapping {
     let source = |field: InsertColumn| {
         let name = &field.name;
         let is_recorded = catalog::has_column(table, name)

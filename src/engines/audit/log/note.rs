@@ -11,9 +11,9 @@
 use super::Log;
 use crate::attachment::options;
 use crate::engines::audit::spec::{AuditLog, Mapping, Privacy, key_columns};
+use crate::pg::OpenRelation;
 use crate::pg::direct::last_number::last_number;
 use crate::pg::query::{self, Snapshot};
-use pgrx::PgRelation;
 use pgrx::datum::TimestampWithTimeZone;
 use pgrx::datum::datetime_support::clock_timestamp;
 use serde::{Deserialize, Serialize};
@@ -241,7 +241,7 @@ impl TableIdentity {
         (&self.schema, &self.name) == (&other.schema, &other.name)
     }
 
-    pub fn of(table: &PgRelation) -> TableIdentity {
+    pub fn of(table: &OpenRelation) -> TableIdentity {
         TableIdentity {
             schema: table.namespace().to_owned(),
             name: table.name().to_owned(),

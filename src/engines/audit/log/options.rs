@@ -12,13 +12,13 @@ use super::sealing::{lane, seal};
 use super::setup::auditor;
 use super::{LANES, Log, accepted, name_list};
 use crate::attachment::options::{self, OptionDefinition};
+use crate::error::ErrorReport;
 use crate::pg::context::with_settings;
 use crate::pg::library;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, run_and_roll_back};
 use crate::{error, state};
 use pgrx::pg_sys::Oid;
-use pgrx::pg_sys::panic::ErrorReport;
 use std::cmp::Ordering;
 
 const KEEP: &str = "keep";

@@ -8,10 +8,10 @@ use super::image;
 use crate::engines::audit::log::in_entry_format;
 use crate::engines::audit::log::note::TableIdentity;
 use crate::error;
+use crate::pg::OpenRelation;
 use crate::pg::catalog::{self, Column, operators, quote_ident, quote_literal};
 use crate::pg::claims;
 use crate::pg::query::{self, Statement};
-use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use serde_json::Value;
 use std::borrow::Borrow;
@@ -58,7 +58,7 @@ WHERE t.oid = $1 AND t.typtype = 'b'
 
 impl KeyReader {
     /// Raises 22023 for a table without a primary key.
-    pub fn of(table: &PgRelation) -> KeyReader {
+    pub fn of(table: &OpenRelation) -> KeyReader {
         let name = catalog::qualified_name(table);
         let columns: Vec<_> = TableIdentity::of(table)
             .key

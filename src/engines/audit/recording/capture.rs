@@ -31,12 +31,12 @@ use crate::pg::rows::argument_rows::with_argument_rows;
 use crate::pg::rows::transition_tables::count_rows;
 use crate::pg::rows::typed_datum;
 use crate::pg::transaction::subtransaction::{attempt, is_about_values};
-use crate::pg::{claims, retention_write};
-use pgrx::PgRelation;
+use crate::pg::{OpenRelation, claims, retention_write};
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use std::cell::RefCell;
 use std::ffi::CStr;
+use std::mem::DropGuard;
 use std::ops::ControlFlow;
 use std::rc::Rc;
 
@@ -86,7 +86,7 @@ pub fn erasable_of(log: Oid) -> Option<Rc<ErasableColumns>> {
 }
 
 /// Writes the entries of the statement that fired the trigger.
-pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
+pub fn record(trigger: &PgTrigger, table: &OpenRelation, operation: Operation) {
     let rows = count_rows(trigger);
     if rows == 0 && operation != Operation::Truncate {
         return;
@@ -105,7 +105,7 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
     }
 
     let before = WRITING.replace(Some((recorder.log, recorder.erasable.clone())));
-    let _restore = scopeguard::guard(before, |before| WRITING.set(before));
+    let _restore = DropGuard::new(before, |before| WRITING.set(before));
     last_value::note_write(trigger);
     let write = || {
         last_value::keep(FeatureWrite::Insert(recorder.log), || {
@@ -231,7 +231,7 @@ impl Recorder {
         })
     }
 
-    fn new(trigger: &PgTrigger, table: &PgRelation, operation: Operation) -> Recorder {
+    fn new(trigger: &PgTrigger, table: &OpenRelation, operation: Operation) -> Recorder {
         let name = catalog::qualified_name(table);
         let texts = trigger.extra_args().unwrap_or_default();
         let recording: Recording = argument::read("audit_record", &name, &texts);
@@ -292,7 +292,7 @@ fn transition_rows_per_change(operation: Operation) -> i64 {
 /// Returns the settings that make a row convert to the same `jsonb` in every session. Each setting
 /// slows every statement, so a table with only common column types gets only `DateStyle` and
 /// `TimeZone`. Code that runs SQL must therefore pin the search path itself.
-fn settings(table: &PgRelation) -> Vec<(&'static CStr, &'static str)> {
+fn settings(table: &OpenRelation) -> Vec<(&'static CStr, &'static str)> {
     const COMMON: [Oid; 20] = [
         pg_sys::BOOLOID,
         pg_sys::INT2OID,

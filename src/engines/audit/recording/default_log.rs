@@ -6,11 +6,11 @@ use crate::engines::audit::log::Log;
 use crate::engines::audit::log::owner_indexes::SealIndexes;
 use crate::engines::audit::log::setup::create;
 use crate::engines::audit::spec::Recording;
+use crate::pg::OpenRelation;
 use crate::pg::catalog::{self, quote_qualified};
 use crate::pg::query;
 use crate::settings;
 use crate::text::template;
-use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 
 /// The name of the log that is created if the argument `log` is omitted.
@@ -20,7 +20,7 @@ pub const DEFAULT_LOG: &str = "audit_log";
 /// `community_core.side_schema`, or beside the table if that setting is empty. If it is set, an
 /// ordinary table named `audit_log` in the table's schema is ignored. Also returns whether the
 /// log is new.
-pub fn find_or_create(table: &PgRelation) -> (Oid, bool) {
+pub fn find_or_create(table: &OpenRelation) -> (Oid, bool) {
     let is_wanted = |log: &Oid| settings::side_schema().is_none() || Log::look_up(*log).is_ok();
     if let Some(log) = catalog::find(&table.namespace(), DEFAULT_LOG).filter(is_wanted) {
         return (log, false);

@@ -21,13 +21,14 @@ use crate::engines::audit::operation::Operation;
 use crate::engines::audit::reading::key::{HASH_LENGTH, hashed_if};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
+use crate::pg::OpenRelation;
 use crate::pg::catalog::{lookup, quote_ident, quote_literal};
 use crate::pg::claims;
 use crate::pg::rows::changed_rows::RowSide;
 use crate::pg::writer::{self, ServerText};
 use crate::settings;
 use pgrx::datum::DatumWithOid;
-use pgrx::{PgRelation, pg_sys};
+use pgrx::pg_sys;
 use std::ffi::CStr;
 
 /// The longest key, in bytes, that is stored unchanged in an indexed text column of the log. A
@@ -114,7 +115,7 @@ pub fn arguments(
 
 impl EntrySql {
     pub fn new(
-        table: &PgRelation,
+        table: &OpenRelation,
         recording: &Recording,
         owners: &[String],
         log: &Log,

@@ -18,12 +18,12 @@ use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::{audited_tables, readers};
 use crate::engines::audit::spec::{Privacy, Recording};
 use crate::error;
+use crate::pg::OpenRelation;
 use crate::pg::catalog;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::context::message_start;
 use crate::pg::query::Snapshot;
 use crate::pg::trees::ddl_command::{DdlAction, DdlCommand, DdlTarget, UsingCast};
-use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -212,7 +212,7 @@ pub fn is_retyped(before: &[Oid], now: &[Oid]) -> bool {
 /// Writes a note for each partition that was renamed, detached or dropped, and one if the table or
 /// a column of its primary key was renamed.
 fn write_name_notes(
-    relation: &PgRelation,
+    relation: &OpenRelation,
     found: &Recording,
     before: &StateBeforeDdl,
     now: &TableDescription,
@@ -290,7 +290,7 @@ fn partitions(table: Oid) -> Vec<(Oid, RelationName)> {
 }
 
 /// Returns the type of each column in order, with `Oid::INVALID` for a dropped column.
-pub fn types(table: &PgRelation) -> Vec<Oid> {
+pub fn types(table: &OpenRelation) -> Vec<Oid> {
     table
         .tuple_desc()
         .iter()
@@ -300,7 +300,7 @@ pub fn types(table: &PgRelation) -> Vec<Oid> {
 
 /// Raises an error if the audit triggers' INSERTs can no longer be planned, for example because the
 /// table's key is now a uuid and the log's `record_id` is a bigint.
-pub fn require_casts(table: &PgRelation) {
+pub fn require_casts(table: &OpenRelation) {
     if let Some(found) = store::read::<Recording>(table.oid())
         && let Some(Ok(log)) = audited_tables::log_of(table, &found).map(Log::look_up)
         && let Err(reason) = setup::plan_inserts(table, &log, &found)
@@ -314,7 +314,7 @@ pub fn require_casts(table: &PgRelation) {
 
 /// Rejects changing a column to a string type if the log copies it into a non-string column, such
 /// as `tenant_id bigint`. The INSERT could be planned, but would fail for a value like 'abc'.
-fn require_room_for_strings(table: &PgRelation, former_types: &[Oid]) {
+fn require_room_for_strings(table: &OpenRelation, former_types: &[Oid]) {
     let Some(found) = store::read::<Recording>(table.oid()) else {
         return;
     };

@@ -20,6 +20,7 @@ use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use std::cell::Cell;
 use std::collections::BTreeSet;
+use std::mem::DropGuard;
 
 backend_state! {
     /// Makes [`write_note`] do nothing while the extension itself replaces or drops audit triggers,
@@ -30,7 +31,7 @@ backend_state! {
 /// Runs `work` without writing notes on gaps, so that it can replace or drop audit triggers without
 /// recording that they were switched off.
 pub fn without_notes(work: impl FnOnce()) {
-    let _restore = scopeguard::guard(IS_QUIET.replace(true), |before| IS_QUIET.set(before));
+    let _restore = DropGuard::new(IS_QUIET.replace(true), |before| IS_QUIET.set(before));
     work()
 }
 

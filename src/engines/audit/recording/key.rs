@@ -17,8 +17,8 @@ use crate::engines::audit::log::audited_tables;
 use crate::engines::audit::reading::layout::EntryLayout;
 use crate::engines::audit::spec::{Recording, key_columns};
 use crate::error::{self, audit as errors};
+use crate::pg::OpenRelation;
 use crate::pg::catalog::{constraints, ident_list, lookup, qualified_name};
-use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 
 /// Updates `dropped_key` in `recording` and in the triggers after a DDL statement: sets it if the
@@ -58,7 +58,7 @@ pub fn update_dropped_key(table: Oid, recording: &mut Recording, former: &[(i16,
 /// Warns that the history of existing rows restarts if a new key has more, fewer or reordered
 /// columns. Replacing one column by another gives no warning, because the new one may be a copy,
 /// such as a bigint version of `id`, under which the history continues.
-pub fn warn_of_new_history(table: &PgRelation, former: &[(i16, String)], now: &[(i16, String)]) {
+pub fn warn_of_new_history(table: &OpenRelation, former: &[(i16, String)], now: &[(i16, String)]) {
     let is_reordered = former != now && former.iter().all(|column| now.contains(column));
     if !former.is_empty()
         && !now.is_empty()
@@ -72,7 +72,7 @@ pub fn warn_of_new_history(table: &PgRelation, former: &[(i16, String)], now: &[
 
 /// Rejects a new primary key on a table with erasable entries if the log cannot store that key, or
 /// lacks the timestamps to distinguish entries under the old key from those under the new one.
-pub fn require_erasable(table: &PgRelation, recording: &Recording) {
+pub fn require_erasable(table: &OpenRelation, recording: &Recording) {
     let Some(Ok(log)) = audited_tables::log_of(table, recording).map(Log::look_up) else {
         return;
     };

@@ -12,11 +12,11 @@ use crate::engines::audit::operation::Operation;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
 use crate::error;
+use crate::pg::OpenRelation;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{self, Column, columns, quote_ident, quote_literal};
 use crate::pg::query;
-use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -45,7 +45,7 @@ pub fn parse(mapping: Option<Value>) -> Option<Mapping> {
 
 /// Rejects a mapping that would fail for ordinary rows, for example because it fills an unknown
 /// column or omits a NOT NULL one. Planning the INSERT would not detect most of these mistakes.
-pub fn check(table: &PgRelation, log: &Log, recording: &Recording) {
+pub fn check(table: &OpenRelation, log: &Log, recording: &Recording) {
     if recording.mapping.is_empty() {
         invalid("it fills no column of the log");
     }
@@ -86,7 +86,7 @@ pub fn check(table: &PgRelation, log: &Log, recording: &Recording) {
 }
 
 /// Returns the columns of the primary key, or none if one of them is excluded.
-fn logged_key(table: &PgRelation, recording: &Recording) -> Vec<String> {
+fn logged_key(table: &OpenRelation, recording: &Recording) -> Vec<String> {
     let mut key = TableIdentity::of(table).key;
     if key.iter().any(|column| recording.exclude.contains(column)) {
         key.clear();
@@ -103,7 +103,7 @@ pub fn is_string(type_oid: Oid) -> bool {
 /// Returns a non-string log column, such as `tenant_id bigint`, that receives the audited table's
 /// `column`, and would fail for a value like 'abc'.
 pub fn unfit_for_string(
-    table: &PgRelation,
+    table: &OpenRelation,
     log: &Log,
     recording: &Recording,
     column: &str,
@@ -119,7 +119,7 @@ pub fn unfit_for_string(
 }
 
 fn check_source(
-    table: &PgRelation,
+    table: &OpenRelation,
     recording: &Recording,
     key: &[String],
     field: &InsertColumn,
@@ -199,7 +199,7 @@ pub fn misfit(
 /// Raises 22023 if a `varchar(n)` or `char(n)` log column is known to be too short for the key, a
 /// uuid, or the table or schema name. Columns that have the same source in `kept`, the table's
 /// previous mapping, are not checked, so that an existing recording stays valid.
-pub fn check_lengths(table: &PgRelation, log: &Log, recording: &Recording, kept: &Mapping) {
+pub fn check_lengths(table: &OpenRelation, log: &Log, recording: &Recording, kept: &Mapping) {
     let key = TableIdentity::of(table).key;
     let uuid = |column: &str| {
         (catalog::base_type(catalog::column(table, column).type_oid) == pg_sys::UUIDOID)
@@ -274,7 +274,11 @@ fn check_constant(log: &Log, field: &InsertColumn, value: &str) {
 }
 
 /// Returns the reason why the entries of `recording` cannot be erasable, if there is one.
-pub fn obstacle_to_erasure(table: &PgRelation, log: &Log, recording: &Recording) -> Option<String> {
+pub fn obstacle_to_erasure(
+    table: &OpenRelation,
+    log: &Log,
+    recording: &Recording,
+) -> Option<String> {
     let kind = recording
         .column_of(&[Source::Key])
         .and_then(|column| log.kind(column));

@@ -4,9 +4,9 @@
 
 use crate::engines::audit::log::Log;
 use crate::engines::audit::spec::Recording;
+use crate::pg::OpenRelation;
 use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::{self, lookup};
-use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeMap;
 
@@ -32,7 +32,7 @@ struct KeyPath {
 }
 
 impl PersonColumns {
-    pub fn of(table: &PgRelation, recording: &Recording, log: &Log) -> PersonColumns {
+    pub fn of(table: &OpenRelation, recording: &Recording, log: &Log) -> PersonColumns {
         let mut people = PersonColumns::default();
         let accounts = catalog::find("auth", "users");
         if log.spec.erasable.is_empty() {

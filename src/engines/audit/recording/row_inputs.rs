@@ -62,7 +62,7 @@ pub struct RowInputs {
 
 impl RowInputs {
     pub fn new(
-        table: &pgrx::PgRelation,
+        table: &crate::pg::OpenRelation,
         entry_sql: EntrySql,
         recording: &Recording,
         log: pg_sys::Oid,

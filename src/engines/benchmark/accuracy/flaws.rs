@@ -4,9 +4,9 @@
 use crate::engines::benchmark::arithmetic::margin::DEFAULT_MAX_ERROR;
 use crate::engines::benchmark::arithmetic::statistics::Histogram;
 use crate::engines::benchmark::reading::read::PublishedBenchmark;
+use crate::error::ErrorReport;
 use crate::error::benchmark as errors;
 use crate::pg::query::{self, Record};
-use pgrx::pg_sys::panic::ErrorReport;
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
 

@@ -16,10 +16,9 @@ use super::reading::read::{self, HiddenReason, PublishedBenchmark};
 use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::fix::Fix;
 use crate::attachment::guard;
-use crate::error;
+use crate::error::{self, ErrorReport};
 use crate::pg::catalog::{self, lookup};
 use crate::pg::query;
-use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::{JsonB, PgLogLevel};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -12,6 +12,7 @@ use crate::engines::benchmark::changes::queue;
 use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::objects::person_id::PersonId;
 use crate::engines::benchmark::over_view::failure;
+use crate::error::ErrorReport;
 use crate::error::brackets as errors;
 use crate::pg::context::with_settings;
 use crate::pg::limited::MemoryGrowth;
@@ -19,7 +20,6 @@ use crate::pg::query::{self, Record, Snapshot, snapshot};
 use crate::pg::rows::array;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::datum::{DatumWithOid, Uuid};
-use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
 
 const COOLDOWNS: &str = "SELECT person, rests_until FROM <memory> WHERE rests_until > now()";

@@ -14,13 +14,14 @@ use crate::engines::benchmark::objects::{anonymous, tenant};
 use crate::engines::benchmark::setup::measure::{self, Grouping};
 use crate::engines::benchmark::setup::{admission::Admission, views};
 use crate::error::{self, benchmark as errors};
+use crate::pg::OpenRelation;
 use crate::pg::catalog::{self, lookup, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, sql_error_code};
 use crate::text::template::substitute;
 use pgrx::pg_sys::{FLOAT4OID, FLOAT8OID, INT2OID, INT4OID, INT8OID, NUMERICOID};
-use pgrx::{AnyNumeric, Array, PgRelation, PgSqlErrorCode};
+use pgrx::{AnyNumeric, Array, PgSqlErrorCode};
 
 /// More than the default edges have.
 const MOST_BRACKETS: usize = 1_000;
@@ -264,7 +265,7 @@ fn per_dimension(dimensions: &[String], template: &str) -> Vec<String> {
 
 /// Finds a column by its exact name, or by a spelling of SQL such as `"baseSalary"` or `SALARY`, as
 /// `benchmark_table()` does. Returns `None` for any other expression.
-fn find_column(relation: &PgRelation, spelling: &str) -> Option<TableColumn> {
+fn find_column(relation: &OpenRelation, spelling: &str) -> Option<TableColumn> {
     let resolve = || from_table::resolve_in_row("value", spelling, relation);
     let expression = attempt_unless_locked(resolve).ok()??;
     let name = lookup::column_name(relation.oid(), *expression.columns.first()?)?;

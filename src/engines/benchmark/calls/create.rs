@@ -24,13 +24,13 @@ use crate::engines::benchmark::setup::source::{FIXED, SourceColumns};
 use crate::engines::benchmark::setup::{predecessors, search_path, transition, views};
 use crate::engines::benchmark::spec::Holds;
 use crate::error;
+use crate::pg::OpenRelation;
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::{self, lookup, quote_ident};
 use crate::pg::query::{self, Unpinned};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::rewrite;
 use crate::pg::trees::expression;
-use pgrx::PgRelation;
 use pgrx::prelude::*;
 
 /// Creates or changes the benchmark, and returns its watched tables. `ids_differ` is the result of
@@ -246,7 +246,7 @@ pub fn require_available(name: &BenchmarkName) {
 
 /// Returns the schema for an unqualified benchmark name. That is the consent table's schema if the
 /// benchmark exists there or `community_core.side_schema` is unset, and that setting otherwise.
-pub fn default_schema(name: &str, consent: &PgRelation) -> String {
+pub fn default_schema(name: &str, consent: &OpenRelation) -> String {
     let beside = BenchmarkName {
         schema: consent.namespace().to_owned(),
         table: name.to_owned(),
@@ -284,7 +284,7 @@ fn find_table(name: &str) -> Option<pg_sys::Oid> {
 
 /// Returns the type in which to store the person ids of `column`. Raises an error unless they are
 /// uuids, integers or texts.
-pub fn id_type(consent: &PgRelation, column: &str) -> IdType {
+pub fn id_type(consent: &OpenRelation, column: &str) -> IdType {
     let found = catalog::column(consent, column).type_oid;
     IdType::of(found).unwrap_or_else(|| {
         let table = catalog::qualified_name(consent);
@@ -307,7 +307,7 @@ fn require_one_spelling(relation: pg_sys::Oid, column: &str) {
 /// Returns the consent table, and then the other watched tables.
 fn tables_with_consent_table(
     definition: &BenchmarkDefinition,
-    consent: &PgRelation,
+    consent: &OpenRelation,
     subject: &str,
     id_type: IdType,
 ) -> Vec<Watched> {
@@ -333,7 +333,7 @@ fn tables_with_consent_table(
 /// Checks a consent view. Returns the watched tables, first those that the view reads.
 fn tables_under_view(
     definition: &BenchmarkDefinition,
-    view: &PgRelation,
+    view: &OpenRelation,
     id_type: IdType,
 ) -> Vec<Watched> {
     check::require_that(view.oid(), |check| consent::check_view(check, check.table));
@@ -367,7 +367,7 @@ fn find_watched(name: &str) -> Option<pg_sys::Oid> {
 /// `consent` in its owner or its kind of person id.
 fn watched(
     definition: &BenchmarkDefinition,
-    consent: &PgRelation,
+    consent: &OpenRelation,
     id_type: IdType,
 ) -> Vec<Watched> {
     let mut tables = Vec::new();

@@ -30,6 +30,7 @@ use crate::engines::benchmark::setup::measure::{self, Grouping, Measure};
 use crate::engines::benchmark::setup::view_checks;
 use crate::engines::benchmark::setup::{series, source, transition, views};
 use crate::error::{self, benchmark as errors};
+use crate::pg::OpenRelation;
 use crate::pg::catalog::{self, Column, columns, constraints, lookup, quote_ident};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
@@ -37,8 +38,8 @@ use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::subtransaction::run_and_roll_back;
 use crate::pg::trees::expression::Expression;
 use crate::text::template;
+use pgrx::PgLogLevel;
 use pgrx::pg_sys::{self, Oid};
-use pgrx::{PgLogLevel, PgRelation};
 use std::collections::BTreeMap;
 
 const CATEGORY: &str = "benchmarks";
@@ -422,7 +423,7 @@ impl<'a> TableBenchmark<'a> {
 }
 
 /// Opens a table or a view. Raises 42809 for any other relation.
-fn open_target(target: Oid) -> PgRelation {
+fn open_target(target: Oid) -> OpenRelation {
     if lookup::is_view(target) {
         catalog::open_relation(target, pg_sys::AccessShareLock as _)
     } else {
@@ -432,7 +433,7 @@ fn open_target(target: Oid) -> PgRelation {
 
 /// Returns the column with the person's id. Raises an error unless it is unique and has a type that
 /// benchmarks support.
-pub fn unique_subject(relation: &PgRelation, name: &str) -> Column {
+pub fn unique_subject(relation: &OpenRelation, name: &str) -> Column {
     let table = Table::existing(relation.oid());
     let subject = catalog::column(relation, name);
     let key = [subject.name.clone()].into();
@@ -447,7 +448,7 @@ pub fn unique_subject(relation: &PgRelation, name: &str) -> Column {
 }
 
 /// Like [`unique_subject`], for a table with one row for each subject and period.
-fn subject_with_period(relation: &PgRelation, name: &str, period: &Column) -> Column {
+fn subject_with_period(relation: &OpenRelation, name: &str, period: &Column) -> Column {
     let table = Table::existing(relation.oid());
     let subject = catalog::column(relation, name);
     let both = [subject.name.clone(), period.name.clone()].into();
@@ -467,7 +468,7 @@ fn subject_with_period(relation: &PgRelation, name: &str, period: &Column) -> Co
 
 /// Resolves a column name or an expression under the caller's search path. Returns `None` if it may
 /// read other rows, as a subquery does, because no trigger would report the affected people.
-pub fn resolve_in_row(argument: &str, sql: &str, table: &PgRelation) -> Option<Expression> {
+pub fn resolve_in_row(argument: &str, sql: &str, table: &OpenRelation) -> Option<Expression> {
     let sql = if catalog::has_column(table, sql) {
         quote_ident(sql)
     } else {

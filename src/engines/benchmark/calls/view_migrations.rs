@@ -10,13 +10,13 @@ use crate::engines::benchmark::objects::triggers;
 use crate::engines::benchmark::over_view::PersonView;
 use crate::engines::benchmark::over_view::plan::WatchPlan;
 use crate::engines::benchmark::setup::{transition, view_checks};
-use crate::error::{self, benchmark as errors};
+use crate::error::{self, ErrorReport, benchmark as errors};
 use crate::pg::catalog::lookup::RelationName;
 use crate::pg::transaction::savepoint_list::SavepointList;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::pg::transaction::{self, rewrite};
 use crate::pg::{query, writer};
-use pgrx::pg_sys::{Oid, panic::ErrorReport};
+use pgrx::pg_sys::Oid;
 
 /// The tables `<name>_withdrawn` of the benchmarks that a replaced view has left unsafe. Unlike a
 /// benchmark's name, an OID survives the renaming of its schema.

@@ -10,15 +10,15 @@ use crate::attachment::cause::Cause;
 use crate::attachment::problem::{ProblemCollector, ProblemLevel};
 use crate::attachment::table::Table;
 use crate::engines::benchmark::spec;
-use crate::error;
+use crate::error::{self, ErrorReport};
+use crate::pg::OpenRelation;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::rewrite;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use crate::pg::trees::view_inputs::{FilteredView, ViewInputs};
-use pgrx::PgRelation;
-use pgrx::pg_sys::{self, Oid, panic::ErrorReport};
+use pgrx::pg_sys::{self, Oid};
 
 pub struct ConsentRelation {
     pub relation: Table,
@@ -141,7 +141,7 @@ WHERE conrelid = $1 AND contype = 'c' AND $2 = ANY (conkey) AND conkey <@ ARRAY[
 impl Columns {
     /// Returns the column names stored in the trigger argument `spec`. Uses the default, such as
     /// `user_id`, where none is stored or the stored column does not exist.
-    pub fn of(table: &PgRelation, spec: Option<&spec::Benchmark>) -> Columns {
+    pub fn of(table: &OpenRelation, spec: Option<&spec::Benchmark>) -> Columns {
         let name = |stored: Option<&str>, default: &str| {
             stored
                 .filter(|name| catalog::has_column(table, name))
@@ -166,7 +166,7 @@ impl Columns {
     }
 
     /// Raises 42703, which lists all missing columns, or 42804 if `enabled` is not boolean.
-    pub fn require(&self, relation: &PgRelation) {
+    pub fn require(&self, relation: &OpenRelation) {
         let name = catalog::qualified_name(relation);
         let mut missing = self.all().to_vec();
         missing.retain(|column| !catalog::has_column(relation, column));
@@ -186,7 +186,7 @@ impl Columns {
 
     /// Raises 22023 if nobody could consent in the category `wanted`, because the column's type or
     /// a CHECK rejects it. This evaluates the table's constraints, so call it as the table's owner.
-    pub fn require_category(&self, table: &PgRelation, wanted: &str) {
+    pub fn require_category(&self, table: &OpenRelation, wanted: &str) {
         let [category, enabled] =
             [&self.category, &self.enabled].map(|name| catalog::column(table, name));
         let columns = [

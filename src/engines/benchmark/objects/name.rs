@@ -11,6 +11,7 @@ use super::consent::ConsentRelation;
 use super::person_id::{IdColumn, IdType};
 use super::person_row::PersonRow;
 use super::tenant;
+use crate::pg::OpenRelation;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::limited::MemoryGrowth;
@@ -20,8 +21,8 @@ use crate::pg::transaction::rewrite;
 use crate::pg::trees::comparisons::{self, FragileComparison};
 use crate::text::template;
 use crate::{error, pg, settings};
+use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
-use pgrx::{PgRelation, datum::DatumWithOid};
 
 /// The most bytes in a benchmark's name. The longest name derived from it, that of the trigger
 /// `benchmark_<name>_truncate`, must fit into PostgreSQL's 63 bytes.
@@ -361,7 +362,7 @@ impl BenchmarkName {
         IdColumn::named(self.oid(SOURCE)?, "subject")
     }
 
-    fn open(&self, suffix: &str) -> PgRelation {
+    fn open(&self, suffix: &str) -> OpenRelation {
         catalog::open(self.required(suffix))
     }
 

@@ -8,8 +8,9 @@ use crate::attachment::store::{self, Attachment};
 use crate::attachment::{check, table::Table};
 use crate::engines::benchmark::spec::{Benchmark, Holds, Tie};
 use crate::error;
+use crate::pg::OpenRelation;
 use crate::pg::catalog;
-use pgrx::{PgRelation, pg_sys};
+use pgrx::pg_sys;
 
 /// Whether a benchmark is created to stay, or only for `benchmark_table(dry_run => true)`.
 #[derive(Clone, Copy, PartialEq)]
@@ -34,7 +35,7 @@ pub struct Watched {
 }
 
 impl Watched {
-    pub fn new(table: &PgRelation, subject: &str, holds: Holds) -> Watched {
+    pub fn new(table: &OpenRelation, subject: &str, holds: Holds) -> Watched {
         Watched {
             oid: table.oid(),
             schema: table.namespace().to_owned(),
@@ -47,7 +48,7 @@ impl Watched {
     }
 
     /// Describes a table under the view of a `benchmark_table()`. `ties` must not be empty.
-    pub fn tied(table: &PgRelation, ties: &[Tie]) -> Watched {
+    pub fn tied(table: &OpenRelation, ties: &[Tie]) -> Watched {
         Watched {
             ties: ties.to_vec(),
             ..Watched::new(table, &ties[0].column, Holds::Value)
@@ -149,7 +150,7 @@ fn names(attachments: &[Attachment]) -> Vec<BenchmarkName> {
 
 /// Returns the current names of a consent table's `user_id`, `category` and `enabled`. If they were
 /// renamed, the triggers of an existing benchmark on the table have the new names.
-pub fn consent_columns(table: &PgRelation) -> consent::Columns {
+pub fn consent_columns(table: &OpenRelation) -> consent::Columns {
     let all = store::attachments::<Benchmark>(table.oid());
     let mut specs = all.iter().filter_map(Attachment::typed::<Benchmark>);
     consent::Columns::of(table, specs.find(|spec| spec.holds == Holds::Consent))

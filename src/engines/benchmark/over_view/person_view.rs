@@ -4,11 +4,10 @@
 use crate::attachment::table::Table;
 use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::objects::options;
-use crate::error::{self, benchmark as errors};
+use crate::error::{self, ErrorReport, benchmark as errors};
 use crate::pg::catalog::{lookup, quote_ident};
 use crate::pg::query;
 use crate::pg::trees::projection::Projection;
-use pgrx::pg_sys::panic::ErrorReport;
 
 /// The view that was passed as `target`, and the numbers of its columns that the benchmark reads.
 pub struct PersonView {

@@ -9,14 +9,14 @@ use crate::engines::benchmark::objects::consent;
 use crate::engines::benchmark::objects::name::with_settings;
 use crate::engines::benchmark::objects::person_id::IdType;
 use crate::engines::benchmark::spec::{Link, Tie};
-use crate::error::{self, benchmark as errors};
+use crate::error::{self, ErrorReport, benchmark as errors};
 use crate::pg::catalog::columns;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::{rewrite, table_lock};
 use crate::pg::trees::view_query::{Relation, reader};
-use pgrx::pg_sys::{Oid, panic::ErrorReport};
+use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The uses of tables in a view that is safe to publish.

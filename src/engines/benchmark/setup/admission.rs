@@ -11,12 +11,12 @@ use crate::attachment::module_script;
 use crate::engines::benchmark::brackets::existing;
 use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::objects::triggers;
-use crate::error::{self, benchmark as errors};
+use crate::error::{self, ErrorReport, benchmark as errors};
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{quote_ident, scan};
 use crate::pg::query;
 use pgrx::PgLogLevel;
-use pgrx::pg_sys::{Oid, panic::ErrorReport};
+use pgrx::pg_sys::Oid;
 
 /// Checks whether the forced row-level security of table $1 can hide a row from its owner. It cannot
 /// if a permissive policy and all restrictive ones are `USING (true)`. `row_security_active()` would

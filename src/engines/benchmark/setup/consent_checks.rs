@@ -5,13 +5,14 @@
 use crate::engines::benchmark::objects::consent::ConsentRelation;
 use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::objects::triggers;
+use crate::error::ErrorReport;
 use crate::error::benchmark as errors;
 use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::{columns, constraints, quote_ident};
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt;
 use crate::pg::trees::column_origin::ColumnOrigin;
-use pgrx::pg_sys::{self, Oid, panic::ErrorReport};
+use pgrx::pg_sys::{self, Oid};
 use std::collections::BTreeSet;
 
 const CONTRADICTORY: &str = "

@@ -2,11 +2,10 @@
 //! `source`. It must return three fixed columns, and the columns to group by, such as `city`.
 
 use super::series;
-use crate::error::{self, benchmark as errors};
+use crate::error::{self, ErrorReport, benchmark as errors};
 use crate::pg::catalog::{ident_list, lookup::RelationName, quote_ident, types::PgType};
 use crate::pg::query::{self, Unpinned};
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
-use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
 
 /// The fixed columns for `create_benchmark()`: the person's id, the time of the value, and the

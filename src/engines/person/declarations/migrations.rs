@@ -36,6 +36,7 @@ use pgrx::datum::datetime_support::clock_timestamp;
 use pgrx::pg_sys::{Oid, TimestampTz};
 use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
+use std::mem::DropGuard;
 
 /// A link of an audited table to one table of `people` (`None` is `auth.users`). Its `description`
 /// is prepared before the DDL runs, while the names of its tables can still be looked up.
@@ -69,7 +70,7 @@ backend_state! {
 /// that `work` removes is not stored.
 pub fn unwatched(work: impl FnOnce()) {
     let before = IS_WATCHING.replace(false);
-    scopeguard::defer!(IS_WATCHING.set(before));
+    let _restore = DropGuard::new(before, |before| IS_WATCHING.set(before));
     work();
 }
 

@@ -26,13 +26,15 @@ use crate::attachment::locks::SetupLocks;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, module_script, store, trigger};
 use crate::error::{self, person as errors};
+use crate::pg::OpenRelation;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{self};
 use crate::pg::context::{with_settings, with_standard_sql};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
-use pgrx::{PgRelation, pg_sys};
+use pgrx::pg_sys;
 use std::cell::{LazyCell, OnceCell, RefCell};
+use std::mem::DropGuard;
 use std::rc::Rc;
 
 const TRIGGER: &str = "personal_data_";
@@ -67,7 +69,7 @@ backend_state! {
 pub fn with_shared_links<T>(work: impl FnOnce() -> T) -> T {
     let outer = SHARED.with_borrow(Clone::clone);
     SHARED.set(Some(outer.clone().unwrap_or_default()));
-    let _restore = scopeguard::guard(outer, |outer| SHARED.set(outer));
+    let _restore = DropGuard::new(outer, |outer| SHARED.set(outer));
     work()
 }
 
@@ -188,7 +190,7 @@ pub fn accounts() -> Option<Table> {
     (table.column("id")?.base_type == pg_sys::UUIDOID).then_some(table)
 }
 
-pub fn open_own(table: pg_sys::Oid) -> PgRelation {
+pub fn open_own(table: pg_sys::Oid) -> OpenRelation {
     catalog::require_own_table(table);
     SetupLocks::default().block_writers([table]).acquire();
     catalog::open(table)

@@ -13,12 +13,11 @@ use crate::engines::audit::log_copies::{
 use crate::engines::person::map;
 use crate::engines::person::map::case::ErasureScope;
 use crate::engines::person::map::defaults;
-use crate::error;
+use crate::error::{self, ErrorReport};
 use crate::pg::catalog;
 use crate::state::module_tables;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
-use pgrx::pg_sys::panic::ErrorReport;
 
 /// Returns the current user's unerasable tables, each with its warning. `related` limits the result
 /// to that table and, if it is a table of people, to the tables that lead to it.

@@ -8,11 +8,12 @@
 
 use super::rollup_sql::RollupSql;
 use crate::engines::rollup::spec::{Rollup, RollupKind};
+use crate::pg::OpenRelation;
 use crate::pg::catalog::column_value::base_type;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::{self, operators};
 use crate::pg::trees::expression::Expression;
-use pgrx::{PgRelation, pg_sys};
+use pgrx::pg_sys;
 
 /// SQL conditions that compare a child row `t` with a minimum or maximum stored in its parent `p`.
 /// If none applies, as when the latest post is deleted, the child rows must be reread.
@@ -34,8 +35,8 @@ pub struct Extreme {
 pub fn all(
     rollups: &[&Rollup],
     resolved: &[RollupSql],
-    child: &PgRelation,
-    parent: &PgRelation,
+    child: &OpenRelation,
+    parent: &OpenRelation,
 ) -> Vec<Extreme> {
     let picking: Vec<_> = (0..rollups.len())
         .filter(|i| rollups[*i].kind.selects_one_row())
@@ -70,7 +71,7 @@ pub fn all(
 /// Returns the `<` operator for comparing a child's value with a stored `min` or `max`. Returns
 /// `None` for `first` and `last`, and if the parent's column has another type, could round the
 /// value, or has a collation.
-fn exact_order(rollup: &Rollup, child: &PgRelation, parent: &PgRelation) -> Option<String> {
+fn exact_order(rollup: &Rollup, child: &OpenRelation, parent: &OpenRelation) -> Option<String> {
     if !rollup.order.is_empty() {
         return None;
     }
@@ -90,7 +91,7 @@ fn exact_order(rollup: &Rollup, child: &PgRelation, parent: &PgRelation) -> Opti
 
 /// Returns true if `rollup` always selects a row that has the value of `extreme`, as
 /// `last(x ORDER BY y)` does for `max(y)` if the filters are equal and `y` is NOT NULL.
-fn selects_row_of(rollup: &Rollup, extreme: &Rollup, child: &PgRelation) -> bool {
+fn selects_row_of(rollup: &Rollup, extreme: &Rollup, child: &OpenRelation) -> bool {
     let is_never_null =
         |name: &String| constraints::has_no_nulls(child.oid(), &catalog::column(child, name));
     rollup.order.first().is_some_and(|key| {

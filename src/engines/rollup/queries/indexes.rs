@@ -6,12 +6,12 @@
 //! stored expressions, `t` is the child row.
 
 use crate::engines::rollup::spec::{Rollup, RollupKind, Sort};
+use crate::pg::OpenRelation;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, qualified_name, quote_ident};
 use crate::pg::query;
 use crate::pg::trees::expression::Expression;
 use crate::pg::trees::indexed_value;
-use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 use std::iter::zip;
 
@@ -42,7 +42,7 @@ struct Index {
 /// filter.
 pub struct Indexes<'a> {
     rollup: &'a Rollup,
-    child: &'a PgRelation,
+    child: &'a OpenRelation,
     usable: Vec<Index>,
 }
 
@@ -63,7 +63,7 @@ pub struct IndexFit {
 }
 
 impl<'a> Indexes<'a> {
-    pub fn of(rollup: &'a Rollup, child: &'a PgRelation) -> Indexes<'a> {
+    pub fn of(rollup: &'a Rollup, child: &'a OpenRelation) -> Indexes<'a> {
         let filter = rollup.filter.as_ref();
         let filter = filter.map(|sql| Expression::resolve(sql, child));
         let text = filter.as_ref().map(|one| one.without_alias(child.oid()));
@@ -256,7 +256,7 @@ impl Index {
 }
 
 /// Returns true if an index has the computed `value` of all rows that `rollup` aggregates.
-pub fn has_value(rollup: &Rollup, child: &PgRelation, value: &Expression) -> bool {
+pub fn has_value(rollup: &Rollup, child: &OpenRelation, value: &Expression) -> bool {
     // The queries exclude NULL in the key and in the value, and so an index may exclude it too.
     let columns = value.columns.iter();
     let columns = columns.filter_map(|number| lookup::column_name(child.oid(), *number));
@@ -291,7 +291,7 @@ fn plain_column(sql: &str) -> Option<&str> {
 pub fn varying(
     order: impl IntoIterator<Item = Sort>,
     rollup: &Rollup,
-    child: &PgRelation,
+    child: &OpenRelation,
 ) -> Vec<Sort> {
     let mut seen: Vec<_> = key(rollup).iter().map(|name| format!("t.{name}")).collect();
     let mut order = Vec::from_iter(order);

@@ -4,18 +4,18 @@
 use crate::engines::rollup::resolve::empty_value;
 use crate::engines::rollup::spec::{Rollup, RollupKind};
 use crate::error::{self, rollup as errors};
+use crate::pg::OpenRelation;
 use crate::pg::catalog::columns::Column;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt;
 use crate::pg::trees::expression;
-use pgrx::PgRelation;
 use pgrx::pg_sys::{INT2OID, INT4OID, INT8OID, NUMERICOID};
 
 /// Raises 0A000 if `coalesce` with the SQL `constant` could change the rollup's value. `aggregate`
 /// is the argument as the user wrote it.
-pub fn require_no_effect(rollup: &Rollup, parent: &PgRelation, constant: &str, aggregate: &str) {
+pub fn require_no_effect(rollup: &Rollup, parent: &OpenRelation, constant: &str, aggregate: &str) {
     // These return the value of one row even if it is NULL, which `coalesce` would replace.
     if matches!(rollup.kind, RollupKind::First | RollupKind::Last) {
         error::raise(errors::coalesce_around_row(aggregate));

@@ -32,6 +32,7 @@ use crate::pg::transaction::{deferred, open_statements};
 use pgrx::pg_sys::Oid;
 use std::cell::RefCell;
 use std::cmp::Reverse;
+use std::mem::DropGuard;
 
 /// Distinguishes the entries of rollups from those of other features in [`open_statements`] and
 /// [`row_buffer`].
@@ -139,7 +140,7 @@ fn is_claimed(child: Oid) -> bool {
 pub fn apply(scope: ApplyScope, mut unbuffered: Vec<ChildRows>) {
     // An application's trigger on a parent table can re-enter this function. Restore the outer
     // call's list afterwards, even after an error.
-    let outer_claims = scopeguard::guard(CLAIMED_CHILDREN.replace(Some(Vec::new())), |saved| {
+    let outer_claims = DropGuard::new(CLAIMED_CHILDREN.replace(Some(Vec::new())), |saved| {
         CLAIMED_CHILDREN.set(saved)
     });
     let is_nested = outer_claims.is_some();

@@ -18,6 +18,7 @@ use crate::engines::rollup::resolve::{
     empty_value, find_table, is_copy, is_partition, primary_key, referenced_index,
 };
 use crate::engines::rollup::spec::{FIRST, PARENT, PROTECT, Rollup};
+use crate::pg::OpenRelation;
 use crate::pg::catalog::column_value;
 use crate::pg::catalog::trigger_cache::{Cacheable, TriggerCache};
 use crate::pg::catalog::{self, stored_column, triggers};
@@ -30,9 +31,9 @@ use crate::pg::rows::row::{StoredColumn, TriggerTuple, is_same};
 use crate::pg::rows::{referential_action, reused_key};
 use crate::pg::transaction::row_buffer::BufferKey;
 use crate::pg::transaction::{self, deferred, open_statements};
+use pgrx::AllocatedByPostgres;
 use pgrx::pg_sys::{Datum, Oid};
 use pgrx::prelude::*;
-use pgrx::{AllocatedByPostgres, PgRelation};
 use std::cell::Cell;
 use std::collections::BTreeSet;
 
@@ -156,7 +157,7 @@ pub fn parent_changed<'a>(
 }
 
 impl ParentRollups {
-    fn of(table: &PgRelation) -> ParentRollups {
+    fn of(table: &OpenRelation) -> ParentRollups {
         let mut tables = vec![table.oid()];
         let mut children = Vec::new();
         let memory = OwnMemory::new();
@@ -222,7 +223,7 @@ impl ParentRollups {
     /// values for no children in an INSERT. A foreign key action, such as SET NULL on
     /// `last_comment_id`, is let through, because the old value references a row that no longer
     /// exists.
-    fn protect(&self, table: &PgRelation, old: Option<&TriggerTuple>, new: &mut TriggerTuple) {
+    fn protect(&self, table: &OpenRelation, old: Option<&TriggerTuple>, new: &mut TriggerTuple) {
         let columns = self.children.iter().flat_map(|of_child| &of_child.columns);
         let kept = columns.filter(|rollup| rollup.is_protected).map(|rollup| {
             (
@@ -242,9 +243,9 @@ impl ParentRollups {
 impl ChildRollups {
     fn of(
         child: Oid,
-        parent: &PgRelation,
+        parent: &OpenRelation,
         rollups: &[Rollup],
-        table: &PgRelation,
+        table: &OpenRelation,
         memory: &OwnMemory,
     ) -> ChildRollups {
         let keys: BTreeSet<_> = rollups.iter().map(|rollup| &rollup.key).collect();

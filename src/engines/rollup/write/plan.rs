@@ -9,11 +9,11 @@ use crate::engines::rollup::registry::{has_start_trigger, rollups_of};
 use crate::engines::rollup::resolve::{find_table, groups, is_partition};
 use crate::engines::rollup::spec::Rollups;
 use crate::error;
+use crate::pg::OpenRelation;
 use crate::pg::catalog::trigger_cache::{Cacheable, Cached, TriggerCache};
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::transaction::open_statements;
-use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use std::rc::Rc;
@@ -76,7 +76,7 @@ fn require_own(trigger: &PgTrigger, table: &str) {
 }
 
 impl ChildPlan {
-    fn of_trigger(trigger: &PgTrigger, table: &PgRelation) -> ChildPlan {
+    fn of_trigger(trigger: &PgTrigger, table: &OpenRelation) -> ChildPlan {
         let spec: Rollups = argument::of(trigger);
         require_own(trigger, &qualified_name(table));
 
@@ -93,11 +93,11 @@ impl ChildPlan {
         plan
     }
 
-    fn of(spec: &Rollups, child: &PgRelation) -> ChildPlan {
+    fn of(spec: &Rollups, child: &OpenRelation) -> ChildPlan {
         ChildPlan::resolve(catalog::owner(child), spec, child)
     }
 
-    fn resolve(owner: Oid, spec: &Rollups, child: &PgRelation) -> ChildPlan {
+    fn resolve(owner: Oid, spec: &Rollups, child: &OpenRelation) -> ChildPlan {
         let mut plan = ChildPlan {
             child: child.oid(),
             owner,

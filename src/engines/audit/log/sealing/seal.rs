@@ -31,6 +31,7 @@ use crate::pg::transaction::deferred::{self, Stage};
 use crate::pg::transaction::{self, rewrite};
 use pgrx::pg_sys::{Oid, TimestampTz};
 use std::cell::RefCell;
+use std::mem::DropGuard;
 
 backend_state! {
     /// The qualified names of the log and side tables that the extension is currently erasing from
@@ -56,7 +57,7 @@ pub fn with_changes_allowed<T>(log: &Log, work: impl FnOnce() -> T) -> T {
 
     attach_side_tables_once(log);
     let tables = vec![log.name(), log.seal.clone(), log.head.clone()];
-    let _restore = scopeguard::guard(CHANGING.replace(tables), |before| CHANGING.set(before));
+    let _restore = DropGuard::new(CHANGING.replace(tables), |before| CHANGING.set(before));
     log.owner_switch().run(work)
 }
 

@@ -5,15 +5,15 @@ use crate::engines::audit::log::sealing::stamps;
 use crate::engines::audit::log::{HAPPENED_AT, Log, find};
 use crate::engines::audit::spec::AuditLog;
 use crate::error;
+use crate::pg::OpenRelation;
 use crate::pg::catalog::{self, Column, alter, columns, defaults};
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
-use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 
 /// Raises an error if a column in `spec` is missing or unsuitable, such as an erasable column that
 /// is NOT NULL, or a `chain_by` column that is not a uuid, integer or text.
-pub fn check_columns(relation: &PgRelation, spec: &AuditLog) {
+pub fn check_columns(relation: &OpenRelation, spec: &AuditLog) {
     let name = &catalog::qualified_name(relation);
     catalog::column(relation, &spec.key);
     for time in &spec.times {

@@ -25,6 +25,7 @@ use crate::engines::audit::log::{Log, LogRow, STARTS};
 use crate::engines::audit::log::{find, options, owner_indexes, statements};
 use crate::engines::audit::spec::AuditLog;
 use crate::error;
+use crate::pg::OpenRelation;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::defaults;
 use crate::pg::catalog::lookup;
@@ -33,7 +34,6 @@ use crate::pg::query::{self, Snapshot, Statement, snapshot};
 
 use crate::pg::catalog::side_table;
 use crate::pg::owner_rights;
-use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use pgrx::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
@@ -193,7 +193,7 @@ fn is_sealed_as_it_is(log: &Log) -> bool {
 
 /// Returns the configuration that `drop_audit_log()` saved in the table's last note, or `None` if
 /// that function has not ended the log.
-pub fn dropped_definition(table: &PgRelation) -> Option<AuditLog> {
+pub fn dropped_definition(table: &OpenRelation) -> Option<AuditLog> {
     let name = catalog::qualified_name(table);
     let candidates = query::rows(ABANDONED_SEAL_TABLES, &[table.oid().into()], |row| {
         let seals = row.required(3);
@@ -344,13 +344,13 @@ ORDER BY n";
 
 /// Returns the primary key column. Raises an error unless the key is a single uuid, integer or text
 /// column.
-fn key(relation: &PgRelation, name: &str) -> String {
+fn key(relation: &OpenRelation, name: &str) -> String {
     constraints::single_key_column(relation.oid())
         .filter(|key| ID_TYPES.contains(&catalog::column(relation, key).type_oid))
         .unwrap_or_else(|| error::raise(error::audit::wrong_table(name, "has no such primary key")))
 }
 
-fn check(relation: &PgRelation, name: &str, spec: &AuditLog) {
+fn check(relation: &OpenRelation, name: &str, spec: &AuditLog) {
     let oid = relation.oid();
     let inherits = !lookup::inheritance_relatives(oid).is_empty();
     if let Some(reason) = query::values::<String>(UNFIT, &[oid.into(), inherits.into()]).first() {
