@@ -36,13 +36,12 @@ pub mod pair;
 pub mod person;
 pub mod protect;
 pub mod removal;
-mod report;
 pub mod retention;
 pub mod rollup;
 pub mod spaces;
 pub mod undo;
 
-pub use report::{ErrorReport, Violation};
+pub use crate::pg::unwinding::report::{ErrorReport, Violation};
 
 /// Raises the report as an ERROR. A trigger must use this: the `Err` of a `#[pg_trigger]` loses
 /// its SQLSTATE and hint.

@@ -65,10 +65,14 @@ impl Drop for Watch {
 #[pg_guard]
 unsafe extern "C-unwind" fn inspect(_argument: *mut c_void) {
     // SAFETY: errfinish and GetErrorContextStack run callbacks with an entry on the error stack.
+    // A role is switched only in a transaction.
     unsafe {
         match geterrcode() {
             code if code == ERRCODE_OUT_OF_MEMORY as c_int => abort_reserve::make_room(),
-            code => row_detail::hide_if_private(code),
+            code if row_detail::may_show_private_row(code) => {
+                with_current_error(|error| row_detail::hide_if_private(error))
+            }
+            _ => (),
         }
     }
 }

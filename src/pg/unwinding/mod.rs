@@ -1,6 +1,6 @@
 //! Carries a PostgreSQL ERROR through Rust frames.
 //!
-//! [`throw`] raises the extension's own errors through PostgreSQL. pgrx catches each ERROR, unwinds
+//! [`report`] raises the extension's own errors through PostgreSQL. pgrx catches each ERROR, unwinds
 //! the Rust frames with a panic, and raises the ERROR again. Before that, PostgreSQL calls our
 //! [`callbacks`], which hide a row that the client may not read ([`row_detail`]), and free the
 //! memory that pgrx needs to catch an error.
@@ -13,8 +13,8 @@
 pub(in crate::pg) mod callbacks;
 pub(in crate::pg) mod garbage;
 pub(in crate::pg) mod holders;
+pub mod report;
 mod row_detail;
-pub mod throw;
 pub mod violation_advice;
 
 /// Unwinds once, when the library is loaded. At the first panic, pgrx registers the destructor of a

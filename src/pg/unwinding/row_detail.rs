@@ -6,9 +6,8 @@
 //! This is needed until PostgreSQL decides by the session's role. The test is
 //! `a_violated_constraint_shows_an_engines_row_only_to_its_readers`.
 
-use super::callbacks::with_current_error;
-use crate::pg::catalog::{self, lookup};
 use crate::pg::unguarded;
+use pgrx::PgList;
 use pgrx::PgSqlErrorCode::{
     ERRCODE_INTEGRITY_CONSTRAINT_VIOLATION, ERRCODE_WITH_CHECK_OPTION_VIOLATION,
 };
@@ -26,61 +25,58 @@ const CLASS: c_int = 0xfff;
 
 const HIDDEN: &CStr = c"The failing row is shown only in the server's log.";
 
-/// If the client may not read the row in the error with this `code`, keeps that detail for the
-/// server's log only.
-///
-/// # Safety
-/// The caller is an error context callback.
-pub unsafe fn hide_if_private(code: c_int) {
+/// Checks whether an error with this `code` is a violation under [`crate::pg::role_switch`].
+pub fn may_show_private_row(code: c_int) -> bool {
     let is_violation = code & CLASS == ERRCODE_INTEGRITY_CONSTRAINT_VIOLATION as c_int
         || code == ERRCODE_WITH_CHECK_OPTION_VIOLATION as c_int;
-    // SAFETY: the flag is that of `RoleSwitch`, which runs in a transaction. Each text of an error
-    // is NULL or NUL-terminated, and the two calls copy theirs. The catalog can be read: a
-    // constraint fails with no buffer locked, since PostgreSQL reads the catalog itself to print
-    // the row.
-    unsafe {
-        if !is_violation || !unguarded::InNoForceRLSOperation() {
-            return;
-        }
-        with_current_error(|error| {
-            let name = |text: *mut c_char| text.as_ref().map_or(c"", |_| CStr::from_ptr(text));
-            if shows_row(error) && !may_client_read(name(error.schema_name), name(error.table_name))
-            {
-                pg_guard_ffi_boundary(|| errdetail_log(c"%s".as_ptr(), error.detail));
-                pg_guard_ffi_boundary(|| errdetail_internal(HIDDEN.as_ptr()));
-            }
-        });
-    }
+    // SAFETY: reads a flag of this backend.
+    is_violation && unsafe { unguarded::InNoForceRLSOperation() }
 }
 
-/// Checks whether PostgreSQL has printed a row into a violation's detail. The detail of a RAISE is
-/// the application's own choice.
-fn shows_row(error: &ErrorData) -> bool {
+/// If the client may not read the row of a violation, keeps that detail for the server's log only.
+///
+/// # Safety
+/// The caller is an error context callback, and `error` is a copy of the error being raised.
+pub unsafe fn hide_if_private(error: &ErrorData) {
     let is_about_table = !error.table_name.is_null()
         || error.sqlerrcode == ERRCODE_WITH_CHECK_OPTION_VIOLATION as c_int;
-    // SAFETY: the name is NULL or NUL-terminated.
-    let function = unsafe { lookup::text(error.funcname) };
-    is_about_table && !error.detail.is_null() && function.as_deref() != Some("exec_stmt_raise")
+    // SAFETY: each text of an error is NULL or NUL-terminated, and the last two calls copy theirs.
+    // The catalog can be read: a constraint fails with no buffer locked, since PostgreSQL reads the
+    // catalog itself to print the row.
+    unsafe {
+        let text = |text: *const c_char| text.as_ref().map_or(c"", |_| CStr::from_ptr(text));
+        // The detail of a RAISE is the application's own choice.
+        let is_raised = text(error.funcname) == c"exec_stmt_raise";
+        if !is_about_table || error.detail.is_null() || is_raised {
+            return;
+        }
+        if !may_client_read(text(error.schema_name), text(error.table_name)) {
+            pg_guard_ffi_boundary(|| errdetail_log(c"%s".as_ptr(), error.detail));
+            pg_guard_ffi_boundary(|| errdetail_internal(HIDDEN.as_ptr()));
+        }
+    }
 }
 
 /// Checks whether the session's role may read all rows of a table. Only a superuser passes if the
 /// table is unknown.
 fn may_client_read(schema: &CStr, table: &CStr) -> bool {
-    // SAFETY: reads a variable that is set before the session's first statement.
-    let client = unsafe { unguarded::GetOuterUserId() };
-    let Some(table) = catalog::find_named(schema, table) else {
-        // SAFETY: any OID is acceptable.
-        return unsafe { pg_sys::superuser_arg(client) };
-    };
-    // SAFETY: reads backend state. The search for ancestors takes a snapshot, which parallel mode
-    // forbids.
-    if unsafe { pg_sys::IsInParallelMode() } {
-        return reads_all_rows(client, table);
+    // SAFETY: these are lookups in the catalog, and the first two answer InvalidOid for what is not
+    // there. The ancestors are a list of OIDs.
+    unsafe {
+        let client = unguarded::GetOuterUserId();
+        let schema = pg_sys::get_namespace_oid(schema.as_ptr(), true);
+        let table = pg_sys::get_relname_relid(table.as_ptr(), schema);
+        if table == pg_sys::InvalidOid {
+            return pg_sys::superuser_arg(client);
+        }
+
+        // The error reports the partition, but privileges are usually granted on its ancestor.
+        let mut tables = vec![table];
+        if pg_sys::get_rel_relispartition(table) {
+            tables.extend(PgList::<()>::from_pg(pg_sys::get_partition_ancestors(table)).iter_oid());
+        }
+        tables.iter().any(|table| reads_all_rows(client, *table))
     }
-    // Check the ancestors too. The error reports the partition, but privileges are usually granted
-    // on the partitioned table.
-    let mut tables = [table].into_iter().chain(lookup::ancestors(table));
-    tables.any(|table| reads_all_rows(client, table))
 }
 
 fn reads_all_rows(role: Oid, table: Oid) -> bool {
