@@ -157,7 +157,8 @@ entry removed it, these are all columns.
 Errors:
 - 22004: `target` is NULL.
 - 22023: The table is a partition, is not audited or has no key, or its log lacks the new rows.
-- 42501: The caller lacks SELECT on the table or the log, or row-level security filters one of them.
+- 42501: The caller lacks SELECT on the table or the log, or row-level security filters one of them. The log's policies do not
+  apply to its owner here, even if they are forced.
 
 Example:
 SET session_replication_role = replica;

@@ -219,7 +219,7 @@ errors! {
         "community_core.audit_history still lists when they were changed.";
     filtered_rows(table: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "row security hides rows of {table} from the current role",
-        "Run the call as the owner, or as a role with BYPASSRLS.";
+        "Run the call as a role with BYPASSRLS, or as the owner if row-level security is not forced.";
     bypassed_policy(table: &str, log: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "row-level security limits the current role on {table}, but audit log {log} would show it the entries of all rows",
         "ALTER TABLE {log} ENABLE ROW LEVEL SECURITY /* Then add a policy for this role. If it may read all entries, list it in the log's option accepted instead. */";

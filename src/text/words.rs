@@ -75,11 +75,14 @@ pub const COPY_WORDS: &str = "copy new old backup bak tmp temp v previous prev f
 
 /// The endings of tables with secrets that sign a user in, such as `user_sessions`.
 pub const SECRET_TABLE_ENDINGS: &str = "session token credential authenticator confirmation otp \
-    magiclink loginlink signinlink onetimepassword passcode logincode signincode onetimecode otpcode \
-    authcode authorizationcode devicecode recoverycode backupcode resetcode confirmationcode";
+    loginlink signinlink onetimepassword passcode logincode signincode onetimecode otpcode \
+    authcode authorizationcode devicecode recoverycode backupcode resetcode confirmationcode \
+    smscode emailcode mfacode twofactorcode activationcode otprequest resetrequest";
 
 /// Parts that indicate such a table anywhere in its name, as in `password_reset_requests`.
-pub const SECRET_TABLE_PARTS: [&str; 4] = [
+pub const SECRET_TABLE_PARTS: [&str; 6] = [
+    "magiclink",
+    "forgotpassword",
     "verification",
     "passwordreset",
     "resetpassword",

@@ -8,7 +8,7 @@ use super::writes::{self, ErasedRow};
 use crate::attachment::feature::DerivedData;
 use crate::engines::audit::entry::EntryOrigin;
 use crate::engines::audit::layout::EntryLayout;
-use crate::engines::audit::scope::{ListedTable, LogScope, table_index_of_entry};
+use crate::engines::audit::scope::{ListedTable, LogScope, require_visible, table_index_of_entry};
 use crate::engines::audit::settings::SettingColumns;
 use crate::engines::audit::{Operation, readers, table_name};
 use crate::error::{self, undo as errors};
@@ -100,10 +100,12 @@ impl<'a> Undo<'a> {
         let unaudited = remove_skipped(&mut entries, &scope, &tables, arguments);
         let changed_tables = BTreeSet::from_iter(table_indexes(&tables, &entries));
         let former_tables = HashSet::<&RelationName>::from_iter(unaudited.iter().map(|one| &one.0));
-        let shown = changed_tables.iter().map(|index| tables[*index].oid);
+        for one in changed_tables.iter().map(|index| &tables[*index]) {
+            require_visible(log.table, one.oid, one.timeline());
+        }
         readers::require_visible(
             log.table,
-            shown.chain(former_tables.into_iter().filter_map(RelationName::find)),
+            former_tables.into_iter().filter_map(RelationName::find),
         );
         if let UndoSelection::Context(context) = request.selection {
             let mut contexts = entries

@@ -66,6 +66,14 @@ SELECT create_retention_policy('documents', 'created_at', keep => '1 year', acti
 SELECT set_option('documents', 'erase_log', 'on');
 CALL maintain();
 SELECT test.equal(count(*), 0, 'faults') FROM verify_audit();
+SELECT test.equal(count(*), 0, 'differences') FROM verify_recording('countries');
+SELECT test.fails($$SELECT * FROM audit_table_at('countries', now())$$, '42501', 'hides rows');
 SELECT test.equal(count(*), 13, 'exported entries') FROM export_audit('public_audit.audit_log') line WHERE line::jsonb ->> 'values' IS NOT NULL;
 RESET SESSION AUTHORIZATION;
 SELECT test.equal(array_agg(DISTINCT record_id), '{1,2}') FROM public_audit.audit_log l WHERE l::text ~ 'Offer';
+
+SET session_replication_role = replica;
+DELETE FROM countries;
+RESET session_replication_role;
+SET SESSION AUTHORIZATION :"owner";
+SELECT test.equal(array_agg(key), '{1}', 'unlogged deletions') FROM verify_recording('countries');

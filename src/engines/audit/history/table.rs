@@ -189,8 +189,8 @@ pub fn may_select(table: Oid) -> bool {
 }
 
 /// Locks a table and its log, and runs `work` under one snapshot of both. Raises an error unless
-/// the caller may read all their rows.
-fn open<T>(table: Oid, work: impl FnOnce(Rc<HistoryReader>) -> T) -> T {
+/// the caller may read all their rows. Policies on the log bind its owner only if `shows_values`.
+fn open<T>(table: Oid, shows_values: bool, work: impl FnOnce(Rc<HistoryReader>) -> T) -> T {
     let require = |table| {
         if let Some(refusal) = access_error(table) {
             error::raise(refusal);
@@ -200,7 +200,9 @@ fn open<T>(table: Oid, work: impl FnOnce(Rc<HistoryReader>) -> T) -> T {
     require(table);
     let reader = HistoryReader::of(table, None);
     let log = reader.log.table;
-    require(log);
+    if shows_values || !log::access::owns(log) {
+        require(log);
+    }
     scope::require_visible(log, table, &reader.timeline);
     rewrite::lock_and_read(&[table, log], || {
         // Get the reader again, because a migration may have committed while we waited for the
@@ -212,7 +214,7 @@ fn open<T>(table: Oid, work: impl FnOnce(Rc<HistoryReader>) -> T) -> T {
 /// Returns the rows as of `at`, by reverting the later changes in memory. Omits rows for which that
 /// needs erased values, and warns about them at the end.
 pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Image> {
-    let (instant, mut merge) = open(table, |reader| {
+    let (instant, mut merge) = open(table, true, |reader| {
         reader.require_time();
         if !reader.has(Source::Old) || !reader.has(Source::New) && !reader.has(Source::Key) {
             reader.lacks(
@@ -369,7 +371,7 @@ fn has_earlier_chain(reader: &HistoryReader, at: TimestampWithTimeZone) -> bool 
 /// Returns the key, the id of the latest entry and the differing columns of each row that does not
 /// match its logged values. Rows without entries under the current primary key are not reported.
 pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<String>)> {
-    let merge = open(table, |reader| {
+    let merge = open(table, false, |reader| {
         reader.require_new_values();
         MergeJoin::open(reader, None, Vec::new())
     });

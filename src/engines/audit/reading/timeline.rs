@@ -100,7 +100,7 @@ pub struct Timeline {
     pub partial_until: Option<i64>,
     pub removals: Vec<Removal>,
     /// Another table's policies may cover some entries under this table's names: the table was
-    /// detached from it, or has taken its name.
+    /// detached from it, or may have taken its name.
     pub may_inherit_entries: bool,
     /// When the table last took the name of another audited table, as a copy does in a
     /// copy-and-swap migration. The entries of both tables before that time count as its history.
@@ -261,12 +261,12 @@ impl Timeline {
             let mut at = note.at;
             let (kind, what) = match &note.event {
                 NoteEvent::TableRenamed { former, .. } => {
-                    timeline.may_inherit_entries |= !changes_own_names && is_own(former);
                     // Another table `orders` may have been renamed before ours took that name. Its
                     // older entries then count as our history, but our table lacks its rows, so
                     // treat them as removed.
                     if !changes_own_names {
                         remove(former, None);
+                        timeline.may_inherit_entries = true;
                     }
                     continue;
                 }
