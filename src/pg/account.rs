@@ -18,7 +18,7 @@ FROM (SELECT NULL AS deleted_at) AS fallback";
 /// Returns false for a soft-deleted account, and `None` if the active snapshot shows no such row.
 pub fn is_living(id: Uuid) -> Option<bool> {
     match Accounts::open(catalog::may_select) {
-        Some(accounts) => accounts.is_living(id),
+        Some(accounts) => accounts.look_up(id),
         // SQL reads a partitioned table, and reports a missing table or privilege. An account that
         // row-level security hides from this query counts as missing.
         None => query::value(IS_LIVING, &[id.into()]),
@@ -28,8 +28,8 @@ pub fn is_living(id: Uuid) -> Option<bool> {
 /// Checks whether the claim `sub` is the id of a living account. This needs no privilege, because
 /// it tells callers only about themselves. Returns false if the table cannot be scanned directly.
 pub fn is_caller_living() -> bool {
-    let look_up = |id| Accounts::open(|_| true)?.is_living(id);
-    claims::user().and_then(look_up) == Some(true)
+    let is_living = |id| Accounts::open(|_| true)?.look_up(id);
+    claims::user().and_then(is_living) == Some(true)
 }
 
 /// The open table `auth.users`. It is a heap whose primary key is the uuid column `id`.
@@ -68,7 +68,7 @@ impl Accounts {
     }
 
     /// Scans the primary key, and closes the table. Its lock stays until the transaction ends.
-    fn is_living(self, id: Uuid) -> Option<bool> {
+    fn look_up(self, id: Uuid) -> Option<bool> {
         // SAFETY: `open` has checked the index, the access method and the active snapshot. `id` and
         // the key outlive the scan, and the row is valid until the scan ends. get_attnum returns 0
         // for a missing or dropped column. After an ERROR, the abort closes the scan and the table.
