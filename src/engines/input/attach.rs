@@ -52,10 +52,10 @@ pub fn attach(table: Oid, columns: TextMap, checks: TextMap, quota: Option<Strin
     let former = module_base::owners_part::<ValueRules>(table);
     let mut kept = Vec::new();
     for (name, rule) in former.columns.into_iter().chain(former.absent) {
-        if !rules.columns.contains_key(&name) {
-            kept.extend(has_column(table, &name).then(|| name.clone()));
-            rules.columns.insert(name, rule);
+        if !rules.columns.contains_key(&name) && has_column(table, &name) {
+            kept.push(name.clone());
         }
+        rules.columns.entry(name).or_insert(rule);
     }
     for (column, mut messages) in module_base::owners_part::<Sentences>(table).columns {
         messages.retain(|constraint, _| !checks.contains_key(constraint));
