@@ -13,7 +13,7 @@ SELECT community_core.install_module(module, schema) FROM community_state.module
 SELECT test.equal(string_agg(name, ' '), NULL, 'differences after a repair') FROM community_core.verify_module();
 SELECT test.equal(string_agg(problem, '; '), NULL, 'problems') FROM community_core.rollups();
 SELECT test.equal(string_agg(tgrelid::regclass::text, ' '), 'forum.community_posts', 'tables of modules with a first trigger')
-FROM pg_trigger WHERE tgname = '!protect_rollups' AND tgrelid::regclass::text !~ '^shop';
+FROM pg_trigger WHERE tgname = '!protect_rollups' AND split_part(tgrelid::regclass::text, '.', 1) IN (SELECT schema FROM community_state.module);
 
 SELECT test.holds(sum(likes_count) > 0, 'there are likes') FROM forum.community_posts;
 DELETE FROM forum.community_post_likes;
