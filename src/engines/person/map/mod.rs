@@ -114,7 +114,7 @@ fn read_links(undeclared: Option<&ColumnRef>) -> Vec<Link> {
 
     with_standard_sql(|| {
         // A plan that is cached while `pg_trigger` is small would scan it for each declaration.
-        let by_index = [(c"enable_seqscan", c"off"), (c"jit", c"off")];
+        let by_index = [(c"enable_seqscan", "off"), (c"jit", "off")];
         let entries = as_modules_owner(|| with_settings(&by_index, read));
         let keys = ForeignKeys::read();
         let (plain, mut links): (Vec<_>, Vec<_>) = entries
