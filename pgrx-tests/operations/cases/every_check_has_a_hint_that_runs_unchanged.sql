@@ -98,7 +98,7 @@ CREATE TABLE matches (one int, other int, PRIMARY KEY (one, other), CHECK (one <
 SELECT create_mutual_choice('picks', '{}', 'one', 'other', 'yes', 'matches');
 INSERT INTO users VALUES (3);
 ALTER TABLE users ADD name text;
-INSERT INTO users VALUES (9, 'Ada');
+INSERT INTO users (id, name) VALUES (9, 'Ada');
 SELECT erase_person('users', '9');
 UPDATE users SET name = NULL WHERE id = 9;
 SELECT set_option('audit_log', 'erase_after', '7 days');

@@ -31,5 +31,5 @@ INSERT INTO prices VALUES (1, 'offer', 1);
 SELECT test.fails($$SELECT test.exported('1')$$, '55000', 'prices.user_id');
 SELECT declare_rows('prices', 'user_id', 'own');
 SELECT test.equal(test.exported('1'), 'offer', 'a new key to people ends nobody');
-SELECT declare_personal_data('prices', 'id', holds => 'nobody');
+SELECT undeclare_personal_data('prices', 'user_id'), declare_personal_data('prices', 'id', holds => 'nobody');
 SELECT test.equal(test.exported('1'), NULL);
