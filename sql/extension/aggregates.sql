@@ -65,7 +65,7 @@ $$Returns the mean of the k values around a percentile, from the largest value o
 
 The median is NULL if fewer than k people are outside its window. Other windows move outward until they no longer overlap the
 median's. A value that k people share, such as 0, is the result if it fills most of the window. If it fills less, the result is NULL
-unless the window's values are within a factor of two.
+unless the window's values are within a factor of two. It is also NULL if one of them is over 20 times as large as each other.
 
 Arguments:
 - subject: The person's id.

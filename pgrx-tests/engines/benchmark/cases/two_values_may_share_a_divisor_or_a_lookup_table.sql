@@ -39,6 +39,8 @@ FROM (VALUES ('salary * rate', 'bonus * rate', false),
              ('salary / hours', 'hours', true),
              ('hours', 'hourly_bonus', true),
              ('1000.0 / hours', 'bonus / hours', true),
+             ('CASE WHEN agreed THEN 1000.0 / hours END', 'CASE WHEN id > 0 THEN 1000.0 / hours END', true),
+             ('CASE WHEN agreed THEN rate END', $$CASE code WHEN 'EUR' THEN rate END$$, true),
              ('bonus / (1.0 / hours)', 'salary / hours', true),
              ('100.0 * salary / (salary + bonus)', '100.0 * salary / (salary + hours)', true),
              ($$(extras ->> 'tips')::int * rate$$, $$(extras ->> 'tips')::int * rate$$, true)) AS pairs (first, second, is_same);

@@ -227,7 +227,8 @@ pub type Run = (f64, Range<i64>);
 /// A reader may know a value that k people share, such as a bonus of 0. The mean of four zeros and
 /// one bonus would reveal that bonus. So if such a value fills most of the window, it is the
 /// quantile. If it fills less, there is no quantile unless the window's values are within a factor
-/// of two. `run_at` returns the run that includes a position.
+/// of two. Nor is there one if a value of the window is over 20 times as far from 0 as each other.
+/// `run_at` returns the run that includes a position.
 pub fn windows(
     people: i64,
     fraction: f64,
@@ -235,7 +236,7 @@ pub fn windows(
     run_at: impl Fn(i64) -> Run,
 ) -> Option<[Range<i64>; 2]> {
     let Range { start, end } = window(people, fraction, k)?;
-    let [(lowest, first), (highest, last)] = [start, end - 1].map(run_at);
+    let [(lowest, first), (highest, last)] = [start, end - 1].map(&run_at);
     let mut shared = vec![first, last];
     shared.retain(|run| run.end - run.start >= k);
 
@@ -244,7 +245,10 @@ pub fn windows(
     if let Some(run) = shared.iter().find(fills_most) {
         return Some([run.start..run.start + k, run.start..run.start + k]);
     }
-    if !shared.is_empty() && 2.0 * (highest - lowest) > lowest.abs().max(highest.abs()) {
+    let farthest = lowest.abs().max(highest.abs());
+    let inner = [start + 1, end - 2].map(|at| run_at(at.clamp(start, end - 1)).0.abs());
+    let second = lowest.abs().min(highest.abs()).max(inner[0]).max(inner[1]);
+    if farthest > 20.0 * second || !shared.is_empty() && 2.0 * (highest - lowest) > farthest {
         return None;
     }
 

@@ -20,8 +20,8 @@ pub struct ValueColumns {
     /// `CASE WHEN is_active THEN salary END`.
     pub numbers: BTreeSet<ColumnOrigin>,
     /// The divisors, such as `hours` in `pay / hours`, and the columns of tables that describe no
-    /// person, such as an exchange rate. Two values may share them. Empty if the value has no other
-    /// column.
+    /// person, such as an exchange rate. Two values may share them. Empty if the value computes with
+    /// no other column, as in `CASE WHEN is_active THEN 1000 / hours END`.
     pub auxiliary: BTreeSet<ColumnOrigin>,
 }
 
@@ -46,6 +46,7 @@ impl ValueColumns {
         let untied = untied_tables(view, origins.keys().map(|(table, _)| *table).collect());
         let mut found = ValueColumns::default();
         let mut uses = BTreeMap::new();
+        let mut has_own_operand = false;
         for ((table, number), column_use) in origins {
             let is_untied = untied.contains(&table);
             let name = lookup::column_name(table.into(), number);
@@ -65,7 +66,8 @@ impl ValueColumns {
             for one in inputs.chain([column]) {
                 let origin = (table.to_u32(), one.number);
                 found.all.insert(origin);
-                if PgType::of(one.type_oid).category == b'N' {
+                let category = PgType::of(one.type_oid).category;
+                if category == b'N' {
                     found.numbers.insert(origin);
                 }
 
@@ -80,11 +82,13 @@ impl ValueColumns {
                     found.auxiliary.insert(origin);
                 } else {
                     found.auxiliary.remove(&origin);
+                    // Booleans, enums and strings only select rows, as in FILTER or a simple CASE.
+                    has_own_operand |= own_use == ColumnUse::Operand && !b"BES".contains(&category);
                 }
             }
         }
 
-        if found.auxiliary == found.all {
+        if !has_own_operand {
             found.auxiliary.clear();
         }
         found
