@@ -50,6 +50,7 @@ FROM calls, triggers_read(statement) AS beside;
 -- The next call sees a migration, and then its rollback.
 BEGIN;
 CREATE TABLE addresses (id int PRIMARY KEY, member_id int NOT NULL REFERENCES members ON DELETE CASCADE);
+SELECT declare_rows('addresses', 'member_id', 'own');
 INSERT INTO addresses VALUES (1, 1);
 SELECT test.equal(count(*), 3, 'exported rows with the new table') FROM export_person_of('members', '1');
 ROLLBACK;
