@@ -6,10 +6,13 @@ CREATE TABLE currencies (code text PRIMARY KEY, rate numeric);
 CREATE TABLE staff (id int PRIMARY KEY, code text REFERENCES currencies, salary int, bonus int, hours int, agreed boolean, extras jsonb,
     hourly_salary int GENERATED ALWAYS AS (salary / hours) STORED, hourly_bonus int GENERATED ALWAYS AS (bonus / hours) STORED);
 CREATE TABLE contracts (id int PRIMARY KEY REFERENCES staff, factor numeric);
+CREATE TABLE payroll (number text PRIMARY KEY, pension int);
 INSERT INTO currencies VALUES ('EUR', 1.1);
 INSERT INTO staff SELECT n, 'EUR', 50000 + 1000 * n, 4000 + 300 * n, 30 + n, true, jsonb_build_object('tips', 90 + 9 * n) FROM generate_series(1, 6) AS n;
 INSERT INTO contracts SELECT id, 0.8 FROM staff;
-CREATE VIEW pay WITH (security_invoker) AS SELECT * FROM staff JOIN currencies USING (code) LEFT JOIN contracts USING (id);
+INSERT INTO payroll SELECT id, 900 + 70 * id FROM staff;
+CREATE VIEW pay WITH (security_invoker) AS
+SELECT * FROM staff JOIN currencies USING (code) LEFT JOIN contracts USING (id) LEFT JOIN payroll ON number = id::text;
 
 CREATE FUNCTION outcome(first text, second text) RETURNS text LANGUAGE plpgsql AS $$
 DECLARE
@@ -35,6 +38,7 @@ FROM (VALUES ('salary * rate', 'bonus * rate', false),
              ('hourly_salary', 'hourly_bonus', false),
              ('salary * rate', 'salary / hours', true),
              ('salary * factor', 'bonus * factor', true),
+             ('pension + salary', 'pension + bonus', true),
              ('salary / hours', 'bonus * hours', true),
              ('salary / hours', 'hours', true),
              ('hours', 'hourly_bonus', true),

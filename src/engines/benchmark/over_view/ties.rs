@@ -323,20 +323,34 @@ impl<'a> Ties<'a> {
     }
 }
 
-/// Returns the tables of a view that have a tied column in at least one of their uses.
-pub fn tied_tables(view: Oid, subject: i16) -> Vec<Oid> {
+/// Returns the tables of a view that describe people in at least one of their uses. They have a tied
+/// column, or share a condition with one, as `pay` does in `pay.id = users.id::text`.
+pub fn personal_tables(view: Oid, subject: i16) -> Vec<Oid> {
     let query = reader::read(view);
     let ties = Ties::of(&query, subject, None);
-    let tied = |(id, relation): (RelationId, &Relation)| match relation {
-        Relation::Table(table) if !ties.of_relation(id).is_empty() => Some(*table),
-        _ => None,
-    };
-    query
-        .relations
-        .iter()
-        .enumerate()
-        .filter_map(tied)
-        .collect()
+    let mut found: Vec<_> = ties.columns.keys().copied().collect();
+    let mut joins = Vec::new();
+    for relation in &query.relations {
+        if let Relation::Select(select) = relation {
+            joins.push(&select.from);
+        }
+    }
+
+    while let Some(join) = joins.pop() {
+        joins.extend(&join.optional);
+        for columns in join.conditions.iter().map(columns_in) {
+            if columns.iter().any(|one| ties.value_of(*one).is_some()) {
+                found.extend(columns);
+            }
+        }
+    }
+    let origins = found.into_iter().filter_map(|column| query.origin(column));
+    origins.map(|(table, _)| table).collect()
+}
+
+fn columns_in(term: &Term) -> Vec<RelationColumn> {
+    let inner = term.operands().iter().flat_map(columns_in);
+    inner.chain(term.column()).collect()
 }
 
 fn first_output(query: RelationId) -> RelationColumn {

@@ -110,13 +110,13 @@ impl ValueColumns {
 
 /// Returns those of the `tables` of a source's value that its query does not join to the person.
 /// Returns none if that is true of all, because the person's data is then joined in a way that
-/// [`ties`] does not follow, such as through a cast.
+/// [`ties`] does not follow, such as through two keys.
 fn untied_tables(source: Oid, tables: BTreeSet<u32>) -> BTreeSet<u32> {
     let Some(subject) = lookup::column_number(source, "subject").filter(|_| tables.len() > 1)
     else {
         return BTreeSet::new();
     };
-    let tied = ties::tied_tables(source, subject);
+    let tied = ties::personal_tables(source, subject);
     let mut untied = tables.clone();
     untied.retain(|table| !lookup::is_view((*table).into()) && !tied.contains(&(*table).into()));
     if untied == tables {
