@@ -59,6 +59,23 @@ class Browser:
             self.call(f"/element/{self.find(xpath)}/click", {})
         self.until(lambda: self.script("return !window.isOldPage && document.readyState == 'complete'"), xpath)
 
+    def send_twice(self, name: str) -> None:
+        """Sends a button's form twice at once, as a double click can without JavaScript, and reloads the page."""
+        statuses = self.script(f"""
+            const form = [...document.querySelectorAll("button")].find((button) => button.innerText == "{name}").form;
+            const send = () => fetch(form.action, {{method: "POST", body: new URLSearchParams(new FormData(form))}});
+            return Promise.all([send(), send()]).then((answers) => answers.map((answer) => answer.status))""")
+        assert statuses == [200, 200], f"{name}: {statuses}"
+        self.call("/refresh", {})
+
+    def double_click(self, name: str) -> None:
+        """Clicks a button twice with the mouse, and waits until the next page has loaded."""
+        self.script("window.isOldPage = true")
+        move = {"type": "pointerMove", "origin": {ELEMENT: self.find(f"//button[normalize-space()='{name}']")}, "x": 0, "y": 0}
+        click = [{"type": "pointerDown", "button": 0}, {"type": "pointerUp", "button": 0}]
+        self.call("/actions", {"actions": [{"type": "pointer", "id": "mouse", "actions": [move, *click, *click]}]})
+        self.until(lambda: self.script("return !window.isOldPage && document.readyState == 'complete'"), name)
+
     def press(self, name):
         self.click(f"//button[normalize-space()='{name}']")
 
@@ -101,8 +118,11 @@ def founders_see_a_withdrawn_score_leave(one, other):
     one.write("content", "A second engineer, in Lisbon or anywhere.")
     one.press("Publish")
     one.sees("We are hiring")
+    for words in ("Lower quartile", "Upper quartile", "All counts are rounded down"):
+        one.sees(words)
+    assert one.script("return document.querySelectorAll('#histogram .mine').length") == 1, "one bar has Ada's score"
     one.picture("founders")
-    bars = "return document.querySelector('.bars').innerText"
+    bars = "return document.querySelector('[data-live]').innerText"
     other.open("/ben/founders")
     before = other.script(bars)
     one.press("Withdraw my score")
@@ -119,6 +139,7 @@ def spaces_answer_a_question(one, other):
     other.click("//a[contains(., 'Which settings matter')]")
     other.write("body", "Start with shared_buffers and work_mem, then measure.")
     other.press("Answer")
+    assert "Vote up" not in other.text(), "nobody can vote for their own answer"
     one.click("//a[contains(., 'Which settings matter')]")
     one.press("Vote up")
     one.sees("1 vote")
@@ -131,7 +152,7 @@ def spaces_answer_a_question(one, other):
     assert "Which settings matter" not in one.text()
     other.open("/ben/spaces/reports")
     other.sees("This was asked before")
-    other.press("Dismiss")
+    other.double_click("Dismiss")
     other.sees("dismissed")
 
 
@@ -162,6 +183,32 @@ def tenancy_names_the_entry_that_a_superuser_changed(one, other):
     one.picture("tenancy")
     other.open("/esi/tenancy")
     other.sees("You belong to no organization")
+
+
+def a_form_that_is_sent_twice_is_saved_once_with_its_line_breaks(one: Browser, other: Browser) -> None:
+    one.open("/ben/founders")
+    one.write("title", "Office hours")
+    one.write("content", "Monday at ten\nFriday at two")
+    one.send_twice("Publish")
+    assert one.text().count("Monday at ten\nFriday at two") == 1
+    one.open("/ben/spaces")
+    one.write("title", "How often should a small table be vacuumed?")
+    one.send_twice("Ask")
+    assert one.text().count("How often should a small table") == 1
+    one.click("//a[contains(., 'How often should a small table')]")
+    one.write("body", "Leave it to autovacuum.\nThen measure.")
+    one.send_twice("Answer")
+    assert one.text().count("Leave it to autovacuum.\nThen measure.") == 1
+    one.open("/ada/tenancy")
+    one.script("document.querySelector('[name=amount]').value = 1234567.89")
+    one.send_twice("Add revenue")
+    assert one.text().count("revenue 1234567.89") == 1
+
+
+def an_unknown_address_gets_a_page(one: Browser, other: Browser) -> None:
+    for address in ("/ada/spaces/42", "/ada/tenancy?verify=maybe", "/ada/nothing", "/nobody/status", "/ada/spaces/vote"):
+        one.open(address)
+        one.sees("There is no such page.")
 
 
 def status_is_a_page(one, other):
@@ -204,6 +251,13 @@ def pages_fit_a_phone(driver):
         phone.open(page)
         assert phone.script("return document.documentElement.scrollWidth <= window.innerWidth"), f"{page} is too wide"
     assert phone.script("return doctor.scrollWidth <= doctor.clientWidth"), "the report of doctor() is too wide"
+    phone.open("/ada/tenancy")
+    lines = phone.script("""return [...document.querySelectorAll("td.number")].map((cell) => {
+        const text = new Range();
+        text.selectNodeContents(cell);
+        return text.getClientRects().length;
+    })""")
+    assert set(lines) == {1}, "each amount stays on one line"
     phone.close()
 
 
@@ -213,7 +267,8 @@ try:
     address = "http://127.0.0.1:" + line.rstrip(".\n ").rsplit(" ", 1)[1]
     browsers = Browser(address), Browser(address)
     for story in (founders_see_a_withdrawn_score_leave, spaces_answer_a_question, linkup_exchanges_contacts_when_both_say_yes,
-                  tenancy_names_the_entry_that_a_superuser_changed, status_is_a_page, a_member_downloads_her_data_and_leaves):
+                  tenancy_names_the_entry_that_a_superuser_changed, a_form_that_is_sent_twice_is_saved_once_with_its_line_breaks,
+                  an_unknown_address_gets_a_page, status_is_a_page, a_member_downloads_her_data_and_leaves):
         story(*browsers)
         print("ok", story.__name__, flush=True)
     for browser in browsers:

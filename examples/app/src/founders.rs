@@ -1,6 +1,6 @@
 //! Founders: the feed, and the benchmarks with the reader's consent.
 
-use crate::page::{Action, Page, back_to, html};
+use crate::page::{Action, Page, back_to, html, new_row_id};
 use crate::session::{Seen, Session};
 use askama::Template;
 use axum::Form;
@@ -20,12 +20,29 @@ struct Post {
 struct Bar {
     stage: String,
     founders: i64,
-    average: f64,
+    average: Option<f64>,
+    is_mine: bool,
+}
+
+/// The quartiles of all consenting founders. Each is missing if the brackets leave it too uncertain.
+struct Quartiles {
+    p25: Option<f64>,
+    median: Option<f64>,
+    p75: Option<f64>,
+}
+
+struct HistogramBar {
+    scores: String,
+    founders: i64,
+    /// The bar's length, as a percentage of the longest one.
+    length: i64,
     is_mine: bool,
 }
 
 struct Benchmarks {
     bars: Vec<Bar>,
+    quartiles: Option<Quartiles>,
+    histogram: Vec<HistogramBar>,
     has_consent: bool,
     position: String,
 }
@@ -85,6 +102,26 @@ async fn read_benchmarks(session: &mut Session) -> Result<Benchmarks, crate::pag
             &[],
         )
         .await?;
+    let quartiles = session
+        .rows(
+            "SELECT round(p25)::float8, round(median)::float8, round(p75)::float8
+             FROM founders.irs_by_group WHERE stage IS NULL AND industry IS NULL",
+            &[],
+        )
+        .await?;
+    // A founder may read their own scores, so the page can mark the bar of the latest one.
+    let histogram = session
+        .rows(
+            "SELECT coalesce(round(h.lower_bound), 0) || ' to ' || coalesce(round(h.upper_bound), 100),
+                    h.contributors, 100 * h.contributors / max(h.contributors) OVER (),
+                    (numrange(h.lower_bound, h.upper_bound) @> (
+                        SELECT overall_score::numeric FROM founders.investor_readiness_scores
+                        WHERE user_id = auth.uid() ORDER BY created_at DESC LIMIT 1)) IS TRUE
+             FROM community_core.benchmark_histogram('founders.irs_by_group') h
+             WHERE h.dimensions = '{}' ORDER BY h.lower_bound NULLS FIRST",
+            &[],
+        )
+        .await?;
     let consent = session
         .rows(
             "SELECT enabled FROM founders.consent_preferences
@@ -101,8 +138,16 @@ async fn read_benchmarks(session: &mut Session) -> Result<Benchmarks, crate::pag
         average: row.get(2),
         is_mine: row.get::<_, Option<bool>>(3).unwrap_or(false),
     };
+    let histogram_bar = |row: &tokio_postgres::Row| HistogramBar {
+        scores: row.get(0),
+        founders: row.get(1),
+        length: row.get(2),
+        is_mine: row.get(3),
+    };
     Ok(Benchmarks {
         bars: bars.iter().map(bar).collect(),
+        quartiles: quartiles.first().map(|row| Quartiles { p25: row.get(0), median: row.get(1), p75: row.get(2) }),
+        histogram: histogram.iter().map(histogram_bar).collect(),
         has_consent: consent.first().is_some_and(|row| row.get(0)),
         position: position.first().and_then(|row| row.get(0)).unwrap_or_default(),
     })
@@ -110,13 +155,16 @@ async fn read_benchmarks(session: &mut Session) -> Result<Benchmarks, crate::pag
 
 #[derive(Deserialize)]
 pub struct NewPost {
+    token: Uuid,
     title: String,
     content: String,
 }
 
 pub async fn publish(mut session: Session, Form(post): Form<NewPost>) -> Action {
-    let sql = "INSERT INTO founders.social_feed_posts (title, content) VALUES ($1, $2)";
-    session.rows(sql, &[&post.title, &post.content]).await?;
+    let id = new_row_id(post.token, &[&post.title, &post.content]);
+    let sql = "INSERT INTO founders.social_feed_posts (id, title, content) VALUES ($1, $2, $3)
+               ON CONFLICT (id) DO NOTHING";
+    session.rows(sql, &[&id, &post.title, &post.content]).await?;
     back_to(&session.finish_action().await?, "founders")
 }
 

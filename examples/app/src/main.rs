@@ -14,6 +14,7 @@ mod tenancy;
 
 use axum::Router;
 use axum::http::header::CONTENT_TYPE;
+use axum::middleware::map_response;
 use axum::routing::{get, post};
 use session::App;
 use std::error::Error;
@@ -52,6 +53,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
         .route("/style.css", get(async move || (style, include_str!("../static/style.css"))))
         .route("/live.js", get(async move || (script, include_str!("../static/live.js"))))
         .nest("/{person}", person)
+        .layer(map_response(page::explain_rejection))
         .with_state(app);
     let listener = TcpListener::bind(&address).await?;
     println!("http://{}", listener.local_addr()?);

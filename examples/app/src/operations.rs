@@ -1,6 +1,6 @@
 //! Operations: the status page, and the recurring work of the server.
 
-use crate::page::{Page, html};
+use crate::page::{Failure, Page, html};
 use crate::session::{App, Seen};
 use askama::Template;
 use axum::extract::{Path, State};
@@ -30,6 +30,7 @@ pub struct Address {
 }
 
 pub async fn status(State(app): State<App>, Path(Address { person }): Path<Address>) -> Page {
+    let person = app.people.iter().find(|known| known.slug == person).ok_or(Failure::NotFound)?.clone();
     let mut server = app.server().await?;
     let lines = server.rows("SELECT community_core.doctor()", &[]).await?;
     let report = lines.iter().map(|line| line.get(0)).collect();
@@ -45,8 +46,7 @@ pub async fn status(State(app): State<App>, Path(Address { person }): Path<Addre
     };
     let checks = rows.iter().map(check).collect();
     let seen = server.finish().await?;
-    let person = app.people.iter().find(|known| known.slug == person).cloned();
-    html(StatusPage { seen: Seen { person: person.unwrap_or(seen.person), ..seen }, report, checks })
+    html(StatusPage { seen: Seen { person, ..seen }, report, checks })
 }
 
 /// Does the recurring work every few seconds. A real server schedules the same call once a minute.

@@ -5,6 +5,7 @@ use askama::Template;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{Html, IntoResponse, Redirect, Response};
+use uuid::Uuid;
 
 pub type Page = Result<Html<String>, Failure>;
 pub type Action = Result<Redirect, Failure>;
@@ -15,6 +16,7 @@ pub enum Failure {
     Template(askama::Error),
     Unavailable(String),
     NotFound,
+    UnreadableForm,
 }
 
 impl From<tokio_postgres::Error> for Failure {
@@ -55,6 +57,10 @@ impl IntoResponse for Failure {
             }
             Failure::Unavailable(error) => (StatusCode::BAD_GATEWAY, error.clone(), String::new(), String::new()),
             Failure::NotFound => (StatusCode::NOT_FOUND, "There is no such page.".into(), String::new(), String::new()),
+            Failure::UnreadableForm => {
+                let hint = "Go back, reload the page and fill it in again.";
+                (StatusCode::UNPROCESSABLE_ENTITY, "The form cannot be read.".into(), hint.into(), String::new())
+            }
         };
         let page = FailurePage { message, hint, sqlstate };
         match page.render() {
@@ -62,6 +68,27 @@ impl IntoResponse for Failure {
             Err(error) => (status, error.to_string()).into_response(),
         }
     }
+}
+
+/// Replaces the responses in which axum rejects an address or a form, because they are empty or
+/// contain a parser's message.
+pub async fn explain_rejection(response: Response) -> Response {
+    match response.status() {
+        StatusCode::BAD_REQUEST | StatusCode::NOT_FOUND | StatusCode::METHOD_NOT_ALLOWED => {
+            Failure::NotFound.into_response()
+        }
+        StatusCode::UNPROCESSABLE_ENTITY | StatusCode::UNSUPPORTED_MEDIA_TYPE | StatusCode::PAYLOAD_TOO_LARGE => {
+            Failure::UnreadableForm.into_response()
+        }
+        _ => response,
+    }
+}
+
+/// Returns the id of the row that a form creates. `token` is the random value of the page that showed
+/// the form. A form that is sent twice gets the same id, so `ON CONFLICT DO NOTHING` saves it once.
+/// The fields count too, because the browser's Back button shows the same page for another text.
+pub fn new_row_id(token: Uuid, fields: &[&str]) -> Uuid {
+    fields.iter().fold(token, |id, field| Uuid::new_v5(&id, field.as_bytes()))
 }
 
 pub fn html(template: impl Template) -> Page {

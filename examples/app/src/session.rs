@@ -104,7 +104,7 @@ impl Session {
         let person = self.person.clone().unwrap_or_else(|| self.app.people[0].clone());
         let mut actions = self.app.actions.lock().unwrap_or_else(|poisoned| poisoned.into_inner());
         let action = actions.remove(&person.slug).unwrap_or_default();
-        Ok(Seen { person, action, statements: std::mem::take(&mut self.statements) })
+        Ok(Seen { person, token: Uuid::new_v4(), action, statements: std::mem::take(&mut self.statements) })
     }
 
     /// Commits an action, whose SQL the next page shows.
@@ -129,6 +129,8 @@ impl Drop for Session {
 /// The part of a request that its page shows.
 pub struct Seen {
     pub person: Person,
+    /// A random value that the page's forms send back; see `new_row_id`.
+    pub token: Uuid,
     pub action: Vec<String>,
     pub statements: Vec<String>,
 }

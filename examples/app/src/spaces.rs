@@ -1,6 +1,6 @@
 //! Spaces: questions with their answers, search, and the moderators' queue.
 
-use crate::page::{Action, Failure, Page, back_to, html};
+use crate::page::{Action, Failure, Page, back_to, html, new_row_id};
 use crate::session::{Seen, Session};
 use askama::Template;
 use axum::Form;
@@ -25,6 +25,7 @@ struct Answer {
     author: String,
     score: i32,
     is_accepted: bool,
+    is_mine: bool,
 }
 
 struct Report {
@@ -94,14 +95,17 @@ pub async fn list(mut session: Session, Query(Search { search }): Query<Search>)
 
 #[derive(Deserialize)]
 pub struct NewQuestion {
+    token: Uuid,
     title: String,
     body: String,
 }
 
 pub async fn ask(mut session: Session, Form(question): Form<NewQuestion>) -> Action {
-    let sql = "INSERT INTO spaces.posts (space_id, post_type, title, body)
-               SELECT id, 'question', $1, $2 FROM spaces.spaces WHERE slug = 'postgres'";
-    session.rows(sql, &[&question.title, &question.body]).await?;
+    let id = new_row_id(question.token, &[&question.title, &question.body]);
+    let sql = "INSERT INTO spaces.posts (id, space_id, post_type, title, body)
+               SELECT $1, id, 'question', $2, $3 FROM spaces.spaces WHERE slug = 'postgres'
+               ON CONFLICT (id) DO NOTHING";
+    session.rows(sql, &[&id, &question.title, &question.body]).await?;
     back_to(&session.finish_action().await?, "spaces")
 }
 
@@ -116,7 +120,8 @@ pub async fn question(mut session: Session, Path(Address { question }): Path<Add
     let question = rows.first().map(question_of).ok_or(Failure::NotFound)?;
     let rows = session
         .rows(
-            "SELECT a.id, a.body, coalesce(p.display_name, 'A former member'), a.score, a.is_accepted
+            "SELECT a.id, a.body, coalesce(p.display_name, 'A former member'), a.score, a.is_accepted,
+                    (a.author_id = auth.uid()) IS TRUE
              FROM spaces.answers a LEFT JOIN spaces.profiles p ON p.id = a.author_id
              WHERE a.question_id = $1 ORDER BY a.is_accepted DESC, a.score DESC",
             &[&question.id],
@@ -128,6 +133,7 @@ pub async fn question(mut session: Session, Path(Address { question }): Path<Add
         author: row.get(2),
         score: row.get(3),
         is_accepted: row.get(4),
+        is_mine: row.get(5),
     };
     let answers = rows.iter().map(answer).collect();
     html(QuestionPage { seen: session.finish().await?, question, answers })
@@ -135,6 +141,7 @@ pub async fn question(mut session: Session, Path(Address { question }): Path<Add
 
 #[derive(Deserialize)]
 pub struct NewAnswer {
+    token: Uuid,
     body: String,
 }
 
@@ -143,8 +150,9 @@ pub async fn answer(
     Path(Address { question }): Path<Address>,
     Form(answer): Form<NewAnswer>,
 ) -> Action {
-    let sql = "INSERT INTO spaces.answers (question_id, body) VALUES ($1, $2)";
-    session.rows(sql, &[&question, &answer.body]).await?;
+    let id = new_row_id(answer.token, &[&answer.body]);
+    let sql = "INSERT INTO spaces.answers (id, question_id, body) VALUES ($1, $2, $3) ON CONFLICT (id) DO NOTHING";
+    session.rows(sql, &[&id, &question, &answer.body]).await?;
     back_to(&session.finish_action().await?, &format!("spaces/{question}"))
 }
 

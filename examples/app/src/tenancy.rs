@@ -1,6 +1,6 @@
 //! Tenancy: customers, revenue by month, and the audit trail beside them.
 
-use crate::page::{Action, Page, back_to, html};
+use crate::page::{Action, Page, back_to, html, new_row_id};
 use crate::session::{App, Seen, Session};
 use askama::Template;
 use axum::Form;
@@ -120,14 +120,17 @@ pub async fn show(mut session: Session, State(app): State<App>, Query(options): 
 
 #[derive(Deserialize)]
 pub struct Revenue {
+    token: Uuid,
     customer: Uuid,
     amount: f64,
 }
 
 pub async fn add_revenue(mut session: Session, Form(revenue): Form<Revenue>) -> Action {
-    let sql = "INSERT INTO tenancy.revenue (organization_id, customer_id, amount, date)
-               SELECT organization_id, id, $2::float8::numeric, current_date FROM tenancy.customers WHERE id = $1";
-    session.rows(sql, &[&revenue.customer, &revenue.amount]).await?;
+    let id = new_row_id(revenue.token, &[&revenue.customer.to_string(), &revenue.amount.to_string()]);
+    let sql = "INSERT INTO tenancy.revenue (id, organization_id, customer_id, amount, date)
+               SELECT $1, organization_id, id, $3::float8::numeric, current_date FROM tenancy.customers WHERE id = $2
+               ON CONFLICT (id) DO NOTHING";
+    session.rows(sql, &[&id, &revenue.customer, &revenue.amount]).await?;
     back_to(&session.finish_action().await?, "tenancy")
 }
 

@@ -1,3 +1,9 @@
+// Ignores the second click of a double click. It would repeat an action such as resolving a report,
+// and the browser would show the refusal of the repetition.
+document.addEventListener("click", (event) => {
+    if (event.detail > 1 && event.target.closest("form button")) event.preventDefault();
+});
+
 // Loads the parts marked data-live anew every two seconds, and shows them if they changed.
 const shown = new Map();
 setInterval(async () => {
