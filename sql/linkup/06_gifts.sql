@@ -6,8 +6,11 @@ CREATE INDEX entitlements_gift_expires_idx ON entitlements (expires_at) WHERE so
 CREATE OR REPLACE FUNCTION @private@.follow_ended_gift() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    PERFORM @private@.entitle(s.*) FROM @schema@.subscriptions s JOIN @schema@.users u ON u.id = s.user_id
-    WHERE s.user_id IN (OLD.user_id, NEW.user_id) AND u.deleted_at IS NULL AND @private@.paid_until(s.*) > now();
+    -- The statement that ends a gift may also set its source to stripe.
+    IF OLD.source <> 'stripe' OR NEW.source <> 'stripe' THEN
+        PERFORM @private@.entitle(s.*) FROM @schema@.subscriptions s JOIN @schema@.users u ON u.id = s.user_id
+        WHERE s.user_id IN (OLD.user_id, NEW.user_id) AND u.deleted_at IS NULL AND @private@.paid_until(s.*) > now();
+    END IF;
     RETURN NULL;
 END;
 $$;
@@ -15,12 +18,10 @@ COMMENT ON FUNCTION @private@.follow_ended_gift() IS
     'Internal. Trigger: a paid subscription replaces a gift that a statement has ended.';
 -- The names sort after that of the trigger which logs the end of the gift.
 CREATE OR REPLACE TRIGGER entitlements_replace_ended_gift AFTER INSERT OR UPDATE ON entitlements
-    FOR EACH ROW
-    WHEN (NEW.source <> 'stripe'
-          AND (NEW.expires_at <= now() OR NOT (NEW.eligible_to_participate OR NEW.eligible_to_initiate)))
+    FOR EACH ROW WHEN (NEW.expires_at <= now() OR NOT (NEW.eligible_to_participate OR NEW.eligible_to_initiate))
     EXECUTE FUNCTION @private@.follow_ended_gift();
 CREATE OR REPLACE TRIGGER entitlements_replace_deleted_gift AFTER DELETE ON entitlements
-    FOR EACH ROW WHEN (OLD.source <> 'stripe') EXECUTE FUNCTION @private@.follow_ended_gift();
+    FOR EACH ROW EXECUTE FUNCTION @private@.follow_ended_gift();
 
 -- No trigger sees a gift expire, or end in a bulk load. The CASE keeps the planner from calling
 -- paid_until for every subscription.

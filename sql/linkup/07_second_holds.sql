@@ -42,7 +42,8 @@ BEGIN
             RETURN NEW;
         END IF;
     ELSIF @private@.is_same_time(OLD.cleared_at, NEW.cleared_at) THEN
-        IF @private@.has_new_times(OLD, NEW) OR OLD.state = 'none' AND has_new_terms OR OLD.state = 'soft_hold' AND NEW.state = 'hard_hold' THEN
+        IF @private@.has_new_times(OLD, NEW) OR OLD.expires_at IS NULL AND NEW.expires_at > now()
+           OR NEW.state <> OLD.state AND (OLD.state <> 'none' OR has_new_terms) THEN
             RETURN NEW;
         ELSIF OLD.state = 'none' THEN
             -- This is either a second hold, or a client that saves the row again after it has lifted the first.
@@ -73,9 +74,10 @@ DECLARE
     is_uncleared  CONSTANT boolean := OLD.state = 'none' AND OLD.cleared_at IS NOT NULL AND NEW.cleared_at IS NULL;
 BEGIN
     IF NEW.state = 'none' THEN
-        -- The row no longer says which kind of hold the statement means to continue.
+        -- The row no longer says which kind of hold the statement means to continue. One that
+        -- also removes the reason only resets the row.
         IF OLD.state = 'none' AND OLD.cleared_at IS NOT NULL AND (NEW.cleared_at IS NULL OR NEW.cleared_at = OLD.cleared_at)
-           AND (has_new_times OR is_uncleared AND NEW.reason IS NOT DISTINCT FROM OLD.reason AND has_past_end IS NOT TRUE) THEN
+           AND (has_new_times OR is_uncleared AND (NEW.reason IS NOT NULL OR OLD.reason IS NULL) AND has_past_end IS NOT TRUE) THEN
             RAISE EXCEPTION 'the hold of user % was cleared at %, so its state is none', OLD.user_id, OLD.cleared_at
                 USING ERRCODE = 'check_violation', COLUMN = 'state', HINT = 'To begin a new hold, also set state to soft_hold or hard_hold.';
         END IF;

@@ -23,6 +23,8 @@ INSERT INTO test.causes SELECT e.statements || w.statement, w.expected FROM test
     ($$UPDATE safety_holds SET state = 'hard_hold', expires_at = NULL$$, 'hard_hold'),
     ($$UPDATE safety_holds SET state = 'hard_hold', expires_at = now() + '1 day'$$, 'hard_hold'),
     ($$UPDATE safety_holds SET state = 'hard_hold', applied_at = now(), expires_at = expires_at, cleared_at = cleared_at$$, 'hard_hold'),
+    ($$UPDATE safety_holds SET state = 'hard_hold', applied_at = applied_at, expires_at = now() + '1 day', cleared_at = cleared_at$$, 'hard_hold'),
+    ($$UPDATE safety_holds SET state = 'soft_hold', reason = 'second', $$ || :'whole', 'soft_hold'),
     (:'upsert' || 'state = excluded.state, reason = excluded.reason', 'hard_hold'),
     (:'upsert' || 'state = excluded.state, reason = excluded.reason, applied_at = excluded.applied_at', 'hard_hold'),
     (:'upsert' || '(state, applied_at, expires_at, cleared_at) = (excluded.state, excluded.applied_at, NULL, NULL)', 'hard_hold'),
@@ -42,5 +44,8 @@ INSERT INTO test.causes VALUES
     (:'lifted' || $$UPDATE safety_holds SET state = 'hard_hold', reason = 'second', $$ || :'whole', 'hard_hold | true'),
     (:'lifted' || $$UPDATE safety_holds SET state = 'hard_hold', $$ || :'whole', '23514'),
     (:'lifted' || $$UPDATE safety_holds SET cleared_at = NULL$$, '23514'),
+    (:'lifted' || $$UPDATE safety_holds SET cleared_at = NULL, reason = 'second'$$, '23514'),
+    (:'lifted' || $$UPDATE safety_holds SET state = state, cleared_at = NULL, reason = 'second', expires_at = now() + '1 day'$$, '23514'),
+    (:'lifted' || $$UPDATE safety_holds SET state = 'none', cleared_at = NULL, reason = NULL$$, 'none | false'),
     (:'lifted' || $$UPDATE safety_holds SET applied_at = now()$$, '23514');
 CALL test.check_causes();

@@ -25,6 +25,7 @@ INSERT INTO test.causes SELECT c.* FROM test.ends e, LATERAL (VALUES
             || 'SET LOCAL session_replication_role = origin; SELECT entitle_subscribers()', 'stripe')) AS c;
 INSERT INTO test.causes VALUES
     (:'pay' || 'UPDATE entitlements SET eligible_to_initiate = false; SELECT entitle_subscribers()', 'gift'),
+    (:'pay' || $$UPDATE entitlements SET (source, eligible_to_participate, eligible_to_initiate) = ('stripe', false, false)$$, 'stripe'),
     (:'pay' || 'SELECT delete_user(test.id(1)), entitle_subscribers()', '-');
 CALL test.check_causes();
 
