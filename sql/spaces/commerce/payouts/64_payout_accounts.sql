@@ -212,7 +212,10 @@ BEGIN
                    WHERE former.id = OLD.payout_account_id AND a.id = NEW.payout_account_id)))
            OR (OLD.status = 'paid' AND NEW.revision = OLD.revision AND pg_catalog.to_jsonb(NEW) <> pg_catalog.to_jsonb(OLD)) THEN
             RAISE EXCEPTION 'payout % cannot be changed', OLD.id
-                USING ERRCODE = 'check_violation', HINT = 'Queue another payout.';
+                USING ERRCODE = 'check_violation',
+                      HINT = CASE WHEN starts_with(OLD.idempotency_key, 'bounty:')
+                                  THEN 'A bounty has one payout. Until its first claim, you can set its payout_account_id to another account of the recipient.'
+                                  ELSE 'Queue another payout.' END;
         -- Only finish_payout_job writes a new revision.
         ELSIF NEW.revision = OLD.revision AND OLD.status <> NEW.status AND (OLD.status, NEW.status) NOT IN (
                 ('queued', 'processing'), ('processing', 'queued'), ('processing', 'paid'), ('processing', 'dead'),

@@ -31,3 +31,17 @@ INSERT INTO test.causes SELECT $$SELECT test.be('service_role'); $$ || statement
     ($$SELECT enqueue_payout('fee', test.id(21), 5, 'EUR'); UPDATE payout_jobs SET payout_account_id = test.id(22)$$, '23514')
 ) AS c (statements, expected);
 CALL test.check_causes();
+:release
+-- Another payout would pay the bounty twice, so the hint must not ask for one.
+DO $$
+DECLARE
+    hint text;
+BEGIN
+    BEGIN
+        UPDATE payout_jobs SET amount = 40;
+    EXCEPTION WHEN check_violation THEN
+        GET STACKED DIAGNOSTICS hint = PG_EXCEPTION_HINT;
+    END;
+    PERFORM test.holds(hint LIKE '%payout_account_id%', hint);
+END
+$$;
