@@ -45,7 +45,7 @@ pub fn write_and_verify(
     // user default settings before her own are restored.
     let result = match hint {
         Some(hint) => with_advice(&hint, || {
-            let write = writer::write_and_correct_counts;
+            let write = writer::write_without_counting_twice;
             unaudited_writes::watch(plan, layout.log.table, triggers, findings, write)
         }),
         None => writer::write(plan),

@@ -103,8 +103,8 @@ pub fn apply(
     order
 }
 
-/// Sets the columns that some INSERTs have omitted. `omitted` has them by the index of the write.
-pub fn complete_inserts(
+/// Sets the columns that some writes have omitted. `omitted` has them by the index of the write.
+pub fn set_columns(
     targets: &[UndoTarget],
     writes: &[UndoWrite],
     omitted: &BTreeMap<usize, BTreeSet<String>>,

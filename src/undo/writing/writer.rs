@@ -5,21 +5,20 @@
 
 use super::missing_values::explaining_missing_values;
 use super::schedule::{self, Edge};
-use super::statements::{self, UndoCommand};
+use super::statements;
+use crate::engines::audit::Operation;
 use crate::engines::rollup::write::levels;
 use crate::pg::transaction::open_statements;
 use crate::pg::transaction::subtransaction::{
     attempt, attempt_or_discard, rethrow_if_locked, sql_error_code,
 };
-use crate::undo::model::packed_row::PackedRow;
 use crate::undo::model::plan::UndoPlan;
 use crate::undo::model::rollup_limits::AffectedLimits;
 use crate::undo::model::stay::Stay;
-use crate::undo::model::target::{UndoRowId, UndoTarget};
-use crate::undo::model::write::{UndoWrite, by_table};
+use crate::undo::model::target::UndoRowId;
 use pgrx::PgSqlErrorCode::ERRCODE_CHECK_VIOLATION;
 use pgrx::pg_sys::Oid;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub struct WriteResult {
     /// The indexes of the plan's writes, in the order in which they ran.
@@ -29,45 +28,83 @@ pub struct WriteResult {
     pub over_limit: Vec<(UndoRowId, Stay)>,
 }
 
-/// Works like [`write`], and then writes the numbers again that a trigger has changed since. If an
-/// undo restores an album with `photos = 2` and then its photos, a trigger counts them once more.
-/// The correction is rolled back if it is rejected, or if a trigger overrides it too.
-pub fn write_and_correct_counts(plan: &mut UndoPlan) -> WriteResult {
-    let result = write(plan);
-    for (table, own) in by_table(&plan.writes) {
-        let target = &plan.targets[table];
-        let wrong = changed_numbers(target, own);
-        let correct = || {
-            for (name, rows) in &wrong {
-                statements::run(&[UndoCommand::update(target, vec![(*name).clone()], rows)]);
+/// Works like [`write`], but leaves a number to the triggers if they alone give it the planned value.
+/// If an undo restores an album with `photos = 2` and then its photos, a trigger counts them once
+/// more. So the writes are rolled back, and repeated without that number. If it differs again, the
+/// trigger knows rows that the plan does not. Then the plain writes run, and their result is inexact.
+pub fn write_without_counting_twice(plan: &mut UndoPlan) -> WriteResult {
+    let planned: Vec<_> = plan.writes.iter().map(|one| one.columns.clone()).collect();
+    for is_first in [true, false] {
+        let mut counted = None;
+        let outcome = attempt_or_discard(|| {
+            let result = write(plan);
+            if !result.over_limit.is_empty() {
+                return Some(result);
             }
-            changed_numbers(target, own).is_empty().then_some(())
-        };
-        if result.over_limit.is_empty() && !wrong.is_empty() {
-            let _ = attempt_or_discard(correct).map_err(rethrow_if_locked);
+            if !is_first {
+                let rounded = changed_numbers(plan, is_rounded);
+                statements::set_columns(&plan.targets, &plan.writes, &rounded);
+            }
+            let changed = counted.insert(changed_numbers(plan, |_, _| true));
+            changed.is_empty().then_some(result)
+        });
+        let result = outcome.map_err(rethrow_if_locked).ok().flatten();
+
+        for (index, write) in plan.writes.iter_mut().enumerate() {
+            let numbers = &plan.targets[write.table].numbers;
+            let is_counted = |name: &String| match &counted {
+                Some(changed) => changed.get(&index).is_some_and(|own| own.contains(name)),
+                // A CHECK may have rejected the double count, which can be any updated number.
+                None => write.operation == Operation::Update && numbers.contains(name),
+            };
+            let mut columns = planned[index].clone();
+            if is_first && result.is_none() && columns.iter().any(is_counted) {
+                let others = columns.iter().filter(|name| !is_counted(name));
+                columns = others.cloned().collect();
+            }
+            write.columns = columns;
+        }
+        if let Some(result) = result {
+            return result;
         }
     }
-    result
+    write(plan)
 }
 
-/// Returns by column the planned rows whose number differs from the one that was written.
-fn changed_numbers<'a>(
-    target: &'a UndoTarget,
-    writes: &'a [UndoWrite],
-) -> BTreeMap<&'a String, Vec<&'a PackedRow>> {
-    let mut rows: Vec<_> = writes.iter().map(|write| &write.wanted).collect();
-    rows.retain(|row| !target.key.is_empty() && target.numbers.iter().any(|name| row.has(name)));
-    let mut found = BTreeMap::<_, Vec<_>>::new();
-    target.each_image(&rows, &target.numbers, "", &mut |index, live| {
-        for name in &target.numbers {
-            let differs = rows[index]
-                .get(name)
-                .is_some_and(|value| live.get(name) != Some(value));
-            if differs && target.columns[name].bookkeeping.is_none() {
-                found.entry(name).or_default().push(rows[index]);
+/// Adding 9.99 to 0 and subtracting it again gives 0.00, or a rounding error.
+fn is_rounded(planned: &str, live: &str) -> bool {
+    matches!((planned.parse::<f64>(), live.parse::<f64>()), (Ok(one), Ok(other)) if (one - other).abs() < 1e-9)
+}
+
+/// Returns by the index of the write the numbers that differ from the planned ones, if `counts`
+/// accepts the two values.
+fn changed_numbers(
+    plan: &UndoPlan,
+    counts: fn(&str, &str) -> bool,
+) -> BTreeMap<usize, BTreeSet<String>> {
+    let mut found = BTreeMap::<_, BTreeSet<_>>::new();
+    for (table, target) in plan.targets.iter().enumerate() {
+        let mut names = target.numbers.clone();
+        names.retain(|name| target.columns[name].bookkeeping.is_none() && !target.key.is_empty());
+        let writes = plan.writes.iter().enumerate();
+        let (indexes, rows): (Vec<usize>, Vec<_>) = writes
+            .filter(|(_, one)| one.table == table && names.iter().any(|name| one.wanted.has(name)))
+            .map(|(index, one)| (index, &one.wanted))
+            .unzip();
+        target.each_image(&rows, &names, "", &mut |at, row| {
+            for (name, live) in row.iter() {
+                if rows[at]
+                    .get(name)
+                    .is_some_and(|planned| planned != live && counts(planned, live))
+                {
+                    found
+                        .entry(indexes[at])
+                        .or_default()
+                        .insert(name.to_owned());
+                }
             }
-        }
-    });
+        });
+    }
     found
 }
 
@@ -119,7 +156,7 @@ pub fn write(plan: &mut UndoPlan) -> WriteResult {
         }
         order.extend(run(&|index| postponed.contains(&index)));
     }
-    statements::complete_inserts(targets, writes, &late_columns);
+    statements::set_columns(targets, writes, &late_columns);
     WriteResult { order, over_limit }
 }
 
