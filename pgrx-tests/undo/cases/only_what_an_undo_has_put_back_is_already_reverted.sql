@@ -3,7 +3,7 @@
 \ir ../reverting.sql
 SET client_min_messages = error;
 CREATE TABLE banks (id int PRIMARY KEY);
-CREATE TABLE accounts (id int PRIMARY KEY, bank int REFERENCES banks, name text, balance numeric, purse jsonb);
+CREATE TABLE accounts (id int PRIMARY KEY, bank int REFERENCES banks, name text, balance numeric, purse jsonb, leave interval DEFAULT '8 hours');
 CREATE TABLE vouchers (id int PRIMARY KEY, state text);
 CREATE TABLE roles (id serial PRIMARY KEY, name text);
 INSERT INTO banks VALUES (1), (2);
@@ -31,6 +31,11 @@ SELECT test.equal(lines(undo()), 'accounts 1 {balance} already reverted; account
 CALL mistake('0', $$UPDATE accounts SET purse = '{"coins": {"gold": 4}, "color": "blue"}' WHERE id = 1$$);
 CALL later('7', $$UPDATE accounts SET purse = jsonb_set(purse, '{coins,gold}', '5')$$);
 SELECT test.equal(offer, '{inexact public.accounts}') FROM refusal(undo());
+
+-- A balance of time is an amount too.
+CALL mistake('0', $$UPDATE accounts SET leave = leave + interval '2 hours' * (2 * id - 3)$$);
+CALL later('7', $$UPDATE accounts SET leave = leave + '2 hours' WHERE id = 1$$);
+SELECT test.equal(preview('accounts'), 'accounts 1 {leave} inexact by 7; accounts 2 {leave} reverted');
 
 -- Removing the rest of an import refunds nothing, even if the import has updated its own rows.
 CALL mistake('0', 'INSERT INTO vouchers VALUES (1), (2)', $$UPDATE vouchers SET state = 'valid'$$);

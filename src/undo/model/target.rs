@@ -74,7 +74,7 @@ pub struct UndoTarget {
     pub fills: PackedRow,
     /// The audited columns that were added after the entries to undo, without replacing another.
     pub added: Vec<String>,
-    /// The columns for amounts and counts, which are the numbers outside primary and foreign keys.
+    /// The columns for amounts and counts: numbers and intervals outside primary and foreign keys.
     pub numbers: Vec<String>,
     /// The times of the undone transaction's first and last entry for the table, in microseconds.
     pub first_change: i64,

@@ -370,7 +370,7 @@ fn number_columns(target: &UndoTarget, keys: &[TargetForeignKey]) -> Vec<String>
     let references: Vec<_> = own.flat_map(|key| &key.child_columns).collect();
     let mut names = target.audited();
     names.retain(|name| {
-        target.columns[name].category == b'N'
+        b"NT".contains(&target.columns[name].category)
             && target.may_keep(name)
             && !references.contains(&name)
     });

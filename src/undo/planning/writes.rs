@@ -117,8 +117,8 @@ pub fn writes(
         .filter(|name, _| target.columns[name].is_required);
     let fills = stamps.with(&target.fills.filter(|_, value| value != "null"));
 
-    let mut dropped = HashMap::<String, Vec<_>>::new();
-    let mut unlogged = HashMap::<String, Vec<_>>::new();
+    // The changed columns that were dropped since (true) or are excluded, with the keys of the rows.
+    let mut missing = HashMap::<(String, bool), Vec<_>>::new();
     let images = entries.into_iter().map(|entry| {
         let logged = [entry.old.as_ref(), entry.new.as_ref()];
         let names = table.dropped_changes(target, logged, entry.moment.unwrap_or(first));
@@ -126,10 +126,10 @@ pub fn writes(
         let [old, new] = images(target, table, &audited, entry, first);
         let key = || old.as_ref().and_then(|old| target.result_key(old));
         for name in names {
-            dropped.entry(name).or_default().push(key());
+            missing.entry((name, true)).or_default().push(key());
         }
         for name in excluded.into_iter().flatten() {
-            unlogged.entry(name).or_default().push(key());
+            missing.entry((name, false)).or_default().push(key());
         }
         [old, new]
     });
@@ -178,18 +178,12 @@ pub fn writes(
         changes.filter_map(plan).collect()
     };
 
-    for (name, keys) in dropped {
-        let report = errors::migrated(&target.name, &name, "dropped");
-        findings
-            .inexact(target.table.oid, report)
-            .in_column(&name)
-            .add_keys(keys);
-    }
-    for (name, keys) in unlogged
-        .into_iter()
-        .filter(|(name, _)| target.misses_value_of(name))
-    {
-        let report = errors::changed_secret(&target.name, &name);
+    for ((name, is_dropped), keys) in missing {
+        let report = match is_dropped {
+            true => errors::migrated(&target.name, &name, "dropped"),
+            false if target.misses_value_of(&name) => errors::changed_secret(&target.name, &name),
+            false => continue,
+        };
         findings
             .inexact(target.table.oid, report)
             .in_column(&name)
