@@ -178,13 +178,13 @@ fn statements_that_take_back_and_choose_at_once_do_not_deadlock() {
         (TABLE flags EXCEPT TABLE recount) UNION ALL (TABLE recount EXCEPT TABLE flags)) AS w";
     client
         .batch_execute(
-            "CREATE VIEW flags AS
-             SELECT event, a, b, low_yes IS TRUE AS low_yes, high_yes IS TRUE AS high_yes FROM choices_mutual;
+            "CREATE VIEW flags AS SELECT event, a, b, low_yes, high_yes FROM choices_mutual;
+             -- Each pair ends with one yes, which is spent in advance if the pair has a match.
              CREATE VIEW recount AS
              SELECT event, LEAST(chooser, target) AS a, GREATEST(chooser, target) AS b,
-                    bool_or(choice AND chooser < target) AS low_yes,
-                    bool_or(choice AND chooser > target) AS high_yes
-             FROM choices GROUP BY 1, 2, 3 HAVING bool_or(choice)",
+                    bool_or(m.a IS NULL) FILTER (WHERE choice AND chooser < target) AS low_yes,
+                    bool_or(m.a IS NULL) FILTER (WHERE choice AND chooser > target) AS high_yes
+             FROM choices LEFT JOIN matches AS m USING (event) GROUP BY 1, 2, 3 HAVING bool_or(choice)",
         )
         .expect("a recount");
     assert_eq!(number(&mut client, wrong), 0);
@@ -214,25 +214,32 @@ fn matches_cannot_be_taken_away_under_a_first_yes() {
 /// The transaction's snapshot is older than the lock that it takes.
 #[test]
 fn attached_in_repeatable_read_the_engine_knows_what_others_committed() {
-    let database = Database::engines();
-    let (mut one, mut other) = (database.connect(), database.connect());
-    one.batch_execute(
-        "CREATE TABLE choices (chooser int NOT NULL, target int NOT NULL, choice boolean, UNIQUE (chooser, target));
-         CREATE TABLE matches (a int, b int, UNIQUE (a, b))",
-    )
-    .and_then(|()| one.batch_execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT FROM choices"))
-    .expect("a snapshot");
-    other
-        .batch_execute("INSERT INTO choices VALUES (1, 2, true), (2, 1, true); INSERT INTO matches VALUES (9, 8)")
-        .expect("choices");
-    one.batch_execute(
-        "SELECT community_core.create_canonical_pair('matches', 'a', 'b');
-         SELECT community_core.create_mutual_choice('choices', '{}', 'chooser', 'target', 'choice', 'matches');
-         COMMIT",
-    )
-    .expect("an engine");
-    assert_eq!(
-        number(&mut other, "SELECT sum(a * 10 + b)::bigint FROM matches"),
-        12 + 89
-    );
+    // A stored match keeps the choices from being matched, and a reversed one is refused.
+    for (stored, state, sum) in [
+        ("(0, 0) LIMIT 0", "00000", 12),
+        ("(8, 9)", "00000", 89),
+        ("(9, 8)", "55000", 98),
+    ] {
+        let database = Database::engines();
+        let (mut one, mut other) = (database.connect(), database.connect());
+        one.batch_execute(
+            "CREATE TABLE choices (chooser int NOT NULL, target int NOT NULL, choice boolean, UNIQUE (chooser, target));
+             CREATE TABLE matches (a int, b int, UNIQUE (a, b))",
+        )
+        .and_then(|()| one.batch_execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT FROM choices"))
+        .expect("a snapshot");
+        other
+            .batch_execute(&format!("INSERT INTO choices VALUES (1, 2, true), (2, 1, true); INSERT INTO matches VALUES {stored}"))
+            .expect("choices");
+        let attached = one.batch_execute(
+            "SELECT community_core.create_canonical_pair('matches', 'a', 'b');
+             SELECT community_core.create_mutual_choice('choices', '{}', 'chooser', 'target', 'choice', 'matches');
+             COMMIT",
+        );
+        assert_eq!(sqlstate(attached), state, "{stored}");
+        assert_eq!(
+            number(&mut other, "SELECT sum(a * 10 + b)::bigint FROM matches"),
+            sum
+        );
+    }
 }
