@@ -12,7 +12,7 @@
 //! In the generated SQL, `l` is an entry (a row of the log), `image` is its old or new row as
 //! `jsonb`, and `t` is a row of the audited table.
 
-use super::log_copies::{ERASE_LOG, logs_changes_only};
+use super::log_copies::ERASE_LOG;
 use super::policy::{self, Policy, with_fixed_settings};
 use crate::attachment::finding::Finding;
 use crate::attachment::fix::Fix;
@@ -149,7 +149,7 @@ fn search(table: Oid, policies: &[&Policy]) -> Option<Finding> {
         let is_requested = ERASE_LOG
             .value(table.oid)
             .is_some_and(|value| value == "on");
-        let fix = if clears_columns && !is_requested && !logs_changes_only(table.oid) {
+        let fix = if clears_columns && !is_requested {
             Fix::choice("to erase them with the whole history of their rows", erase)
         } else {
             Fix::repair("to erase them", erase)

@@ -214,7 +214,7 @@ impl LogCopies {
 
 /// Checks whether the audit entry of an UPDATE has only the changed columns. A partition has the
 /// option `record` of its partitioned table.
-pub fn logs_changes_only(table: Oid) -> bool {
+fn logs_changes_only(table: Oid) -> bool {
     let mut family = lookup::ancestors(table).into_iter().chain([table]);
     family.any(|one| options::stored(one, "record").as_deref() == Some("changes"))
 }

@@ -40,12 +40,13 @@ pub enum EntryChoice<'a> {
     All,
     /// Those with these ids, and those that the rows had under an earlier primary key.
     Listed(&'a [String]),
-    /// Those in which one of these columns has a value that the live row lacks.
+    /// Those in which one of these columns has a value that the live row lacks. Entries from a time
+    /// when whole rows were logged stay, because each of them has such a value.
     WithFormerValues(&'a [String]),
 }
 
 impl EntryChoice<'_> {
-    /// Returns the ids of the entries under `keys` that lack the values of `WithFormerValues`.
+    /// Returns the ids of the entries under `keys` that `WithFormerValues` spares.
     fn others(self, logged: &LoggedTable, table: Oid, keys: &[String]) -> HashSet<String> {
         let mut others = HashSet::new();
         let EntryChoice::WithFormerValues(columns) = self else {
@@ -65,9 +66,10 @@ impl EntryChoice<'_> {
             let mut by_key = entries::read(logged, batch);
             for (key, own) in batch.iter().filter_map(|key| by_key.remove_entry(key)) {
                 let is_chosen = |entry: &LogEntry| {
-                    columns
-                        .iter()
-                        .any(|column| has_former_value(&key, entry, column))
+                    entry.moment >= logged.timeline().whole_until
+                        && columns
+                            .iter()
+                            .any(|column| has_former_value(&key, entry, column))
                 };
                 let unchosen = own.iter().filter(|entry| !is_chosen(entry));
                 others.extend(unchosen.map(|entry| entry.id.clone()));

@@ -105,6 +105,8 @@ pub struct Timeline {
     /// UPDATE entries before this time may contain only the changed columns, even if whole rows are
     /// logged now. For example, the option `record` was then switched from `changes` to `rows`.
     pub partial_until: Option<i64>,
+    /// Entries before this time may be whole rows, even if only changes are logged now.
+    pub whole_until: Option<i64>,
     pub removals: Vec<Removal>,
     /// Another table's policies may cover some entries under this table's names: the table was
     /// detached from it, or may have taken its name.
@@ -303,9 +305,13 @@ impl Timeline {
                 }
                 NoteEvent::RecordSwitched {
                     table,
-                    changes_only: false,
+                    changes_only,
                 } if is_own(table) => {
-                    timeline.partial_until.get_or_insert(at);
+                    if *changes_only {
+                        timeline.whole_until.get_or_insert(at);
+                    } else {
+                        timeline.partial_until.get_or_insert(at);
+                    }
                     continue;
                 }
                 NoteEvent::RecordingStopped {
@@ -317,6 +323,8 @@ impl Timeline {
                     let mut sources = mapping.iter().flat_map(Mapping::values);
                     if *changes_only || sources.any(|source| *source == Source::NewChanged) {
                         timeline.partial_until.get_or_insert(at);
+                    } else {
+                        timeline.whole_until.get_or_insert(at);
                     }
                     timeline.left.get_or_insert(mapping.clone());
                     (ChangeKind::Gap, "the recording was stopped".to_owned())
