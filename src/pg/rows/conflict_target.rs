@@ -14,7 +14,7 @@ use pgrx::PgList;
 use pgrx::pg_sys::{self, NodeTag, Oid};
 
 /// Returns one of the `replaced` columns if the running upsert has sent a value for it, and can
-/// conflict only on keys with such a column. A repetition of that upsert cannot find its row.
+/// conflict only on keys with a replaced column. A repetition of that upsert cannot find its row.
 ///
 /// `tables` are the trigger's table, to which the column numbers belong, and its ancestors. Call
 /// this only in a BEFORE INSERT row trigger.
@@ -79,37 +79,60 @@ unsafe fn sent_key_of(
         }
 
         let listed = pg_sys::ExecGetInsertedCols(target, state);
-        let mut sent: Vec<_> = lookup::column_names(tables[0], replaced)
+        let replaced: Vec<_> = lookup::column_names(tables[0], replaced)
             .iter()
             .filter_map(|name| lookup::column_number(table.oid(), name))
             .collect();
-        sent.retain(|number| {
+        let is_sent = |number: &i16| {
             let member = i32::from(*number) - pg_sys::FirstLowInvalidHeapAttributeNumber;
-            pg_sys::bms_is_member(member, listed) && !is_generated(plan.plan.lefttree, *number)
-        });
+            pg_sys::bms_is_member(member, listed)
+                && !is_generated(plan.plan.lefttree, *number, row_of_values(&*target))
+        };
 
         // ON CONFLICT DO NOTHING without a target has no arbiters, and uses every unique index.
         let arbiters = PgList::<()>::from_pg(plan.arbiterIndexes);
         let mut found = None;
         for index in table.indices(pg_sys::RowExclusiveLock as _) {
-            let key = columns_of_key(index.as_ptr());
+            let mut key = columns_of_key(index.as_ptr());
             let is_arbiter =
                 arbiters.is_empty() || arbiters.iter_oid().any(|one| one == index.oid());
             if is_arbiter && !key.is_empty() {
-                found = Some(*sent.iter().find(|number| key.contains(number))?);
+                key.retain(|number| replaced.contains(number));
+                if key.is_empty() {
+                    return None;
+                }
+                found = found.or(key.into_iter().find(is_sent));
             }
         }
         lookup::column_name(table.oid(), found?)
     }
 }
 
+/// Returns the position of the trigger's row in a list of VALUES. It is unknown for DO NOTHING
+/// without RETURNING, because only those other clauses have a pointer to the running plan.
+///
+/// # Safety
+/// `target` is the result relation of a running INSERT.
+unsafe fn row_of_values(target: &pg_sys::ResultRelInfo) -> Option<usize> {
+    // SAFETY: ExecInitModifyTable builds both projections with its own state as the parent, whose
+    // left child supplies one row at a time. The tag is checked before the cast.
+    unsafe {
+        let update = target.ri_onConflict.as_ref();
+        let projection = update.and_then(|clause| clause.oc_ProjInfo.as_ref());
+        let projection = projection.or(target.ri_projectReturning.as_ref())?;
+        let source = projection.pi_state.parent.as_ref()?.lefttree;
+        is_a(source.cast(), NodeTag::T_ValuesScanState)
+            .then(|| (*source.cast::<pg_sys::ValuesScanState>()).curr_idx as usize)
+    }
+}
+
 /// Checks whether the statement computes the column with a volatile function. ORMs write DEFAULT
 /// for an omitted value, which the plan shows as a call such as `gen_random_uuid()`. In a list of
-/// VALUES, one such row is enough.
+/// VALUES, any such row is enough if `row` is unknown.
 ///
 /// # Safety
 /// `source` is the plan below an INSERT, whose target list has the table's columns in order.
-unsafe fn is_generated(source: *mut pg_sys::Plan, column: i16) -> bool {
+unsafe fn is_generated(source: *mut pg_sys::Plan, column: i16, row: Option<usize>) -> bool {
     // SAFETY: each tag is checked before its cast. A variable in the target list of a ValuesScan
     // has its position in each of the lists, counted from 1.
     unsafe {
@@ -123,8 +146,8 @@ unsafe fn is_generated(source: *mut pg_sys::Plan, column: i16) -> bool {
 
         let position = (*value.cast::<pg_sys::Var>()).varattno as usize;
         let rows = PgList::from_pg((*source.cast::<pg_sys::ValuesScan>()).values_lists);
-        rows.iter_ptr()
-            .filter_map(|row| PgList::from_pg(row).get_ptr(position.wrapping_sub(1)))
+        row.map_or(0..rows.len(), |row| row..row + 1)
+            .filter_map(|row| PgList::from_pg(rows.get_ptr(row)?).get_ptr(position.wrapping_sub(1)))
             .any(|value| pg_sys::contain_volatile_functions(value))
     }
 }
