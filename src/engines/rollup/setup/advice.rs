@@ -16,6 +16,32 @@ use crate::pg::query;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
+/// Finds the application's triggers on child $1 or parent $2 whose code seems to assign to the
+/// parent's column $3.
+const WRITERS: &str = r#"
+SELECT quote_ident(t.trigger_name), t.table_id::regclass::text
+FROM @triggers@ t JOIN pg_proc f ON f.oid = t.function_id, pg_class p,
+     LATERAL (SELECT '"?' || regexp_replace($3, '\W', '\\\&', 'g') || '"?\s*') AS c (pattern),
+     LATERAL (SELECT regexp_replace(f.prosrc, '--[^\n]*', '', 'g')) AS s (code)
+WHERE t.table_id IN ($1, $2) AND p.oid = $2 AND NOT t.is_internal AND t.is_enabled
+  AND t.own_function IS NULL
+  AND (s.code ~* ('(\mset\s|,)\s*' || c.pattern || '=') AND position(lower(p.relname) IN lower(s.code)) > 0
+       OR t.table_id = $2 AND s.code ~* ('(;|\mbegin|\mthen|\melse)\s*new\.' || c.pattern || ':?=')
+       OR t.table_id = $1 AND s.code ~* '\mexecute\M'
+          AND position('\x00'::bytea || convert_to($3, 'UTF8') || '\x00'::bytea IN '\x00'::bytea || t.arguments) > 0)
+ORDER BY 2, 1"#;
+
+/// Only a rollup with `protect => false` needs this, because the others ignore such writes.
+pub fn warn_of_writers(rollup: &Rollup, child: Oid, parent: Oid) {
+    let arguments = [child.into(), parent.into(), rollup.column.as_str().into()];
+    let found = query::rows(WRITERS, &arguments, |row| {
+        (row.required::<String>(1), row.required::<String>(2))
+    });
+    for (trigger, table) in found {
+        errors::second_writer(&trigger, &table, &rollup.title()).report(PgLogLevel::WARNING);
+    }
+}
+
 pub fn warn_of_missing_index(rollup: &Rollup, child: Oid, parent: Oid) {
     // A copy searches the parent table for the links of a thread. That needs the same index as a
     // count of those links.
