@@ -79,16 +79,16 @@ impl Edges {
             edge
         }
     }
+}
 
-    /// Checks whether one of these edges lies within a bracket of the `published` edges, which may
-    /// be unsorted. A reader of both versions could then learn narrower brackets than either has.
-    pub fn split(&self, published: &[f64]) -> bool {
-        self.all.iter().any(|edge| {
-            !published.contains(edge)
-                && published.iter().any(|lower| lower < edge)
-                && published.iter().any(|upper| upper > edge)
-        })
-    }
+/// Checks whether one of the `new` edges lies within a bracket of the `published` edges, which may
+/// be unsorted. A reader of both versions could then learn narrower brackets than either has.
+pub fn split(new: &[f64], published: &[f64]) -> bool {
+    new.iter().any(|edge| {
+        !published.contains(edge)
+            && published.iter().any(|lower| lower < edge)
+            && published.iter().any(|upper| upper > edge)
+    })
 }
 
 /// Converts the argument `edges` to an array literal. Raises 22023 if they are invalid.

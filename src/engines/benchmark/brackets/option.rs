@@ -4,6 +4,7 @@
 use super::edges::{self, Edges};
 use super::unread;
 use crate::attachment::options;
+use crate::engines::benchmark::arithmetic::statistics::WIDEST_RANGE;
 use crate::engines::benchmark::changes::cooldown;
 use crate::engines::benchmark::objects::name::{BenchmarkName, SOURCE};
 use crate::engines::benchmark::objects::options::period;
@@ -158,13 +159,29 @@ pub fn may_have_published(name: &BenchmarkName) -> bool {
 
 /// Checks whether `value` splits a bracket that was published before the option was reset.
 pub fn splits_published(name: &BenchmarkName, value: &str) -> bool {
-    let stored = options::stored(name.required("benchmark"), PUBLISHED).unwrap_or_default();
-    edges(name, value).is_some_and(|edges| splits(&edges, stored.split_terminator(';')))
+    edges(name, value).is_some_and(|edges| splits_stored(name, &edges.all))
 }
 
-fn splits<'a>(edges: &Edges, versions: impl Iterator<Item = &'a str>) -> bool {
+/// Checks whether `range` cuts off a part of a published bracket that the present range includes.
+/// The people who vanish would reveal on which side of the new limit their values lie.
+pub fn is_split_by_range(name: &BenchmarkName, range: Option<(f64, f64)>) -> bool {
+    let (Some((minimum, maximum)), true) = (range, name.is_complete()) else {
+        return false;
+    };
+    let (lowest, highest) = range::of(name).unwrap_or(WIDEST_RANGE);
+    let mut limits = vec![minimum, maximum];
+    limits.retain(|limit| lowest < *limit && *limit < highest);
+    value(name).is_some() && splits_stored(name, &limits) && may_have_published(name)
+}
+
+fn splits_stored(name: &BenchmarkName, new: &[f64]) -> bool {
+    let stored = options::stored(name.required("benchmark"), PUBLISHED).unwrap_or_default();
+    splits(new, stored.split_terminator(';'))
+}
+
+fn splits<'a>(new: &[f64], versions: impl Iterator<Item = &'a str>) -> bool {
     let published = versions.filter_map(|one| Edges::parse(one, false));
-    edges.split(&published.flat_map(|one| one.all).collect::<Vec<_>>())
+    edges::split(new, &published.flat_map(|one| one.all).collect::<Vec<_>>())
 }
 
 /// Raises an error unless the option's new `value` fits the source, and splits no bracket that was
@@ -184,7 +201,7 @@ pub fn admit(name: &BenchmarkName, value: &str, former: Option<&str>) {
     let stored = former
         .map(|former| options::stored(table, PUBLISHED).unwrap_or_else(|| resolve(name, former)));
     let mut versions: Vec<&str> = stored.iter().flat_map(|all| all.split(';')).collect();
-    if splits(&edges, versions.iter().copied()) {
+    if splits(&edges.all, versions.iter().copied()) {
         if may_have_published(name) {
             refuse_split(name);
         }

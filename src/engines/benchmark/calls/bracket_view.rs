@@ -227,7 +227,7 @@ impl BracketView {
         let overhang = if self.is_integer { 0.5 } else { 0.0 };
         let mut published = numbers(inner);
         published.extend([lowest + overhang, highest - overhang]);
-        self.edges.split(&published)
+        edges::split(&self.edges.all, &published)
     }
 }
 

@@ -111,6 +111,7 @@ fn groups(
         for group in benchmark.groups_of(label) {
             let group = groups.entry(group).or_default();
             group.people += counted.people;
+            group.unusable += counted.unusable;
             if group.waiting < benchmark.rules.k {
                 group.back_on = counted.back_on;
             }
@@ -128,13 +129,14 @@ fn groups(
             let waiting = counted.brackets.people();
             let group = CoveredGroup {
                 people: waiting + counted.tied,
+                unusable: counted.outside_range,
                 waiting,
                 back_on: counted.back_on,
                 ..CoveredGroup::default()
             };
             add(&counted.dimensions, group);
         }
-        groups.retain(|_, group| group.people > 0);
+        groups.retain(|_, group| group.people + group.unusable > 0);
         return groups;
     }
 
