@@ -6,6 +6,7 @@ mod former;
 mod frozen;
 mod manual;
 mod old_sessions;
+mod people;
 mod signatures;
 mod stored;
 pub mod upgrade;

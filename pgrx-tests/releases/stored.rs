@@ -149,7 +149,7 @@ fn assert_opens_whole(version: &str, database: &Database, upgrade: &str) {
 }
 
 /// Returns the stored releases before this version, newest first.
-fn earlier_versions() -> Vec<String> {
+pub fn earlier_versions() -> Vec<String> {
     let is_earlier = |version: &String| version != env!("EXTENSION_VERSION");
     versions().into_iter().filter(is_earlier).collect()
 }

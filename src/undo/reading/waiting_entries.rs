@@ -1,6 +1,7 @@
 //! Finds the entries (rows of the audit log) that an undo treats as erased, because the erasure of
 //! their person is only waiting for its deadline. That person was deleted under the log option
-//! `erase_after`, or marked as deleted under the option `deleted_if`.
+//! `erase_after`, or marked as deleted under the option `deleted_if`. An erasure can also wait for
+//! the answer about a nullable key.
 //!
 //! Suppose that all diaries are deleted by mistake, Wren then deletes her account, and a new member
 //! takes her name. Her diary is still in the log, but a revert must not give it to the new member.
@@ -27,7 +28,7 @@ pub struct KnownWaits(Vec<WaitingPerson>);
 
 impl KnownWaits {
     pub fn read() -> KnownWaits {
-        KnownWaits(Snapshot::Latest.run(waiting::all))
+        KnownWaits(Snapshot::Latest.run(waiting::with_unfinished))
     }
 
     /// Returns the waiting people who were deleted after the transaction of `entry_id` began. If
@@ -53,7 +54,7 @@ impl KnownWaits {
         let known: HashMap<_, _> = people
             .map(|one| ((one.people, &one.id), one.deleted_at))
             .collect();
-        let mut new = Snapshot::Latest.run(waiting::all);
+        let mut new = Snapshot::Latest.run(waiting::with_unfinished);
         // An earlier time is no new deletion. It appears if the call has cancelled the later one of
         // an id's two deletions.
         new.retain(|one| known.get(&(one.people, &one.id)) < Some(&one.deleted_at));
@@ -165,7 +166,7 @@ impl WaitingEntries {
     pub fn unrestored_people(&self) -> Vec<WaitingPerson> {
         let mut returning = self.returning.borrow().clone();
         if !returning.is_empty() {
-            let now = Snapshot::Latest.run(waiting::all);
+            let now = Snapshot::Latest.run(waiting::with_unfinished);
             let now: HashSet<_> = now.iter().map(identity).collect();
             returning.retain(|one| now.contains(&identity(one)));
         }

@@ -7,7 +7,6 @@ use super::{migrations, plain};
 use crate::attachment::call::CallKind;
 use crate::attachment::feature::Engine;
 use crate::attachment::locks::SetupLocks;
-use crate::attachment::stored_rules;
 use crate::attachment::table::Table;
 use crate::attachment::{check, store};
 use crate::engines::audit::log_copies::queue;
@@ -28,7 +27,7 @@ use crate::pg::rows::row::TriggerTuple;
 use pgrx::pg_sys::Oid;
 use pgrx::{PgLogLevel, PgTrigger};
 
-/// Marks `table` as a table of people, and stores the plain answers unless it is or was one already.
+/// Marks `table` as a table of people, and stores the plain answers unless the call is a repetition.
 /// Returns the links that export its people's rows, and sends a notice if `doctor()` has questions.
 pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
     let name = qualified_name(&map::open_own(table));
@@ -37,19 +36,20 @@ pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
     };
     let target = Table::existing(table);
     let old = store::read::<People>(table);
-    let stored = stored_rules::definitions::<People>(&target.name);
-    let earlier = old.as_ref().or(stored.first());
     let people = People {
         key,
         deleted_if: old.as_ref().and_then(|old| old.deleted_if.clone()),
-        has_plain_answers: earlier.is_none_or(|earlier| earlier.has_plain_answers),
+        has_plain_answers: old.as_ref().is_none_or(|old| old.has_plain_answers),
     };
     let call = CallKind::of::<People>(table, |_| true);
     check::require_valid_in(call, table, &people);
     unerasable::check_declaration(table, call, || {
         store::write(table, &people);
-        if earlier.is_none() {
-            let keys = plain::keys(&target, engines);
+        if old.is_none() {
+            let keys = match call {
+                CallKind::Recreated => plain::keys_after_loss(&target, engines),
+                _ => plain::keys(&target, engines),
+            };
             let tables = keys.iter().map(|key| key.table.oid);
             SetupLocks::default().block_writers(tables).acquire();
             for key in keys {

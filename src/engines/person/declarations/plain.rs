@@ -5,8 +5,8 @@
 use super::exclusions;
 use crate::attachment::feature::Engine;
 use crate::attachment::secrets::table_looks_secret;
-use crate::attachment::store;
 use crate::attachment::table::Table;
+use crate::attachment::{partitions, store, stored_rules};
 use crate::engines::person::map;
 use crate::engines::person::map::case::{ErasureScope, LinkCase};
 use crate::engines::person::map::column_names::is_exact_name;
@@ -44,6 +44,25 @@ pub fn keys(people: &Table, engines: &[&'static Engine]) -> Vec<Link> {
             && (link.table.oid == people.oid || is_plain(link))
     });
     links
+}
+
+/// Returns the [`keys`] to answer if a table of this name was declared before. A repair gets none.
+/// If all answers are lost too, the migrations are being replayed after a reset. But a table that has
+/// rows may have replaced the former one, so it only gets back the answers that it had.
+pub fn keys_after_loss(people: &Table, engines: &[&'static Engine]) -> Vec<Link> {
+    let is_plain = |link: &Link| link.case == LinkCase::Plain && link.leads_to(Some(people.oid));
+    if map::links().iter().any(is_plain) {
+        return Vec::new();
+    }
+
+    let mut keys = keys(people, engines);
+    if !partitions::is_empty(people.oid) {
+        keys.retain(|key| {
+            let mut stored = stored_rules::definitions::<Entry>(&key.table.name).into_iter();
+            stored.any(|old| old.is_plain && old.key() == key.column.name)
+        });
+    }
+    keys
 }
 
 /// Stores the plain answer for the column `key`, with the secrets that its table has now.

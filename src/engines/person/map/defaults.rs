@@ -245,15 +245,8 @@ impl Defaults<'_> {
     /// Finds the foreign keys to tables with at most one row per person. If `logins.user_id` is
     /// unique, `posts.login_id` identifies a person just as a key to `users` does.
     fn keys_through_one_to_one(&self, holders: &HashSet<ColumnRef>) -> Vec<ColumnRef> {
-        let is_unique = |column: &&ColumnRef| {
-            let keys = Table::of(column.table).map(|table| table.unique_keys(None));
-            keys.is_some_and(|keys| keys.iter().any(|key| key.iter().eq([&column.name])))
-        };
-        let identities: Vec<_> = holders
-            .iter()
-            .filter(is_unique)
-            .map(|column| column.table)
-            .collect();
+        let unique = holders.iter().filter(|column| column.is_unique());
+        let identities: Vec<_> = unique.map(|column| column.table).collect();
         let keys = self
             .keys
             .iter()

@@ -20,6 +20,11 @@ pub struct ColumnRef {
 }
 
 impl ColumnRef {
+    pub fn is_unique(&self) -> bool {
+        let keys = Table::of(self.table).map(|table| table.unique_keys(None));
+        keys.is_some_and(|keys| keys.iter().any(|key| key.iter().eq([&self.name])))
+    }
+
     pub fn new(table: Oid, name: &str) -> ColumnRef {
         ColumnRef {
             table,

@@ -4,7 +4,7 @@
 //! A *link* is a column of the personal data map that references a person, directly
 //! (`orders.user_id`) or through parent rows (`items.order_id`).
 
-use super::wording::{Question, about, dismissal};
+use super::wording::{Question, about, holds_call, holds_of_dismissal};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::{AuditedTable, is_unerasable_by_default};
 use crate::engines::person::map::case::ErasureScope;
@@ -104,6 +104,9 @@ pub fn excluded_link(link: &Link, people: Oid) -> Option<Question> {
 /// `orders.address_id` creates the reverse link `addresses.id`, whose call must be for
 /// `orders.address_id`.
 fn dismissal_of(link: &Link) -> Option<String> {
+    let dismissal = |table: &Table, column: &str| {
+        holds_call(table, column, &holds_of_dismissal(table, column).name())
+    };
     Some(match &link.parent {
         Some(key) if link.is_owned() => dismissal(&Table::of(key.table)?, &key.referenced[0]),
         _ => dismissal(&link.table, &link.column.name),

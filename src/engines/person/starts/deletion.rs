@@ -18,7 +18,7 @@ use crate::engines::audit::log_copies::queue::state::ErasureState;
 use crate::engines::audit::log_copies::waiting::{self, WaitCause};
 use crate::engines::person::erasure::discovery::{Discovery, Reason};
 use crate::engines::person::erasure::found::FoundKeys;
-use crate::engines::person::erasure::job::{self, Job};
+use crate::engines::person::erasure::job::{self, Job, OpenKeys};
 use crate::engines::person::erasure::queued;
 use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::link::{Link, RowState};
@@ -72,7 +72,7 @@ struct DeletedPeople {
     /// The cached links of each table of people (`None` is `auth.users`). Reading the map is slow,
     /// so the deletions and undos within one query from the client share the result, unless DDL
     /// intervenes.
-    links: HashMap<Option<Oid>, Rc<[Link]>>,
+    links: HashMap<(Option<Oid>, OpenKeys), Rc<[Link]>>,
     message_start: TimestampTz,
 }
 
@@ -91,12 +91,15 @@ pub fn queue_erasure(source: DeletedFrom, removal: Removal, old: impl Fn(&str) -
         });
     }
 
-    let links = cached_links(source.people);
+    let links = cached_links(source.people, OpenKeys::Wait);
     let Some(id) = old(&source.key.name) else {
         return;
     };
     // The deletion of an account is stored in any case, because the backup guide's job lists it.
-    if links.is_empty() && source.people.is_some() {
+    if links.is_empty()
+        && source.people.is_some()
+        && cached_links(source.people, OpenKeys::Follow).is_empty()
+    {
         return;
     }
 
@@ -213,17 +216,17 @@ pub fn clear_link_cache() {
     QUEUE.with_borrow_mut(|queue| queue.links.clear());
 }
 
-pub fn cached_links(people: Option<Oid>) -> Rc<[Link]> {
+pub fn cached_links(people: Option<Oid>, open_keys: OpenKeys) -> Rc<[Link]> {
     let known = QUEUE.with_borrow_mut(|queue| {
         if queue.message_start != message_start() {
             queue.message_start = message_start();
             queue.links.clear();
         }
-        queue.links.get(&people).cloned()
+        queue.links.get(&(people, open_keys)).cloned()
     });
     known.unwrap_or_else(|| {
-        let links = Rc::<[Link]>::from(job::links(people));
-        QUEUE.with_borrow_mut(|queue| queue.links.insert(people, links.clone()));
+        let links = Rc::<[Link]>::from(job::links_with(people, open_keys));
+        QUEUE.with_borrow_mut(|queue| queue.links.insert((people, open_keys), links.clone()));
         links
     })
 }

@@ -6,6 +6,7 @@ use super::{deadlines, deletion};
 use crate::engines::audit::log_copies::EntryOrigin;
 use crate::engines::audit::log_copies::waiting::WaitingPerson;
 use crate::engines::person::erasure::fingerprints::TransactionStamp;
+use crate::engines::person::erasure::job::OpenKeys;
 use crate::engines::person::erasure::queued;
 use crate::engines::person::map::defaults;
 use crate::engines::person::map::link::Link;
@@ -42,7 +43,8 @@ pub fn may_reach(people: &[WaitingPerson], tables: &[Oid]) -> bool {
     };
     let mut by_table = people.chunk_by(|one, other| one.people == other.people);
     by_table.any(|own| {
-        let links = with_search_settings(|| deletion::cached_links(Some(own[0].people)));
+        let links =
+            with_search_settings(|| deletion::cached_links(Some(own[0].people), OpenKeys::Follow));
         links.iter().any(is_listed)
     })
 }
@@ -67,13 +69,21 @@ fn entries_of_table(people: &[WaitingPerson], log: Oid, wanted: Wanted) -> Vec<S
     let Some(key) = defaults::key_of(table) else {
         return Vec::new();
     };
-    let links = deletion::cached_links(Some(table));
+    let links = deletion::cached_links(Some(table), OpenKeys::Follow);
 
     let ids = people.iter().map(|person| person.id.clone()).collect();
     let pending = queued::of_people(table, ids);
 
+    // One search covers all unfinished erasures, which wait for the answer to a question.
+    let mut groups = deadlines::as_if_due(&key, &pending);
+    let unfinished = pending.iter().filter(|one| one.unfinished.is_some());
+    let times = pending.iter().filter_map(|one| one.unfinished.as_ref());
+    if let Some(until) = times.map(|search| search.until).max() {
+        groups.entry(until).or_default().extend(unfinished);
+    }
+
     let mut entries = Vec::new();
-    for (until, erasures) in deadlines::as_if_due(&key, &pending) {
+    for (until, erasures) in groups {
         let (mut job, person, known) = deadlines::job_until(&links, &key, &erasures, until);
         let erased = job.preview(&person, known, log);
         entries.extend(match wanted {
