@@ -270,12 +270,8 @@ pub(super) fn undeclare_call(link: &Link) -> String {
 
 /// Returns the call which declares that a column leads to no person.
 pub fn dismissal(table: &Table, column: &str) -> String {
-    answer_call(table, column, "no")
-}
-
-pub(super) fn answer_call(table: &Table, column: &str, answer: &str) -> String {
     let column = quote_literal(column);
-    format!("declare_rows({}, {column}, '{answer}')", table.literal())
+    format!("declare_rows({}, {column}, 'no')", table.literal())
 }
 
 /// Returns `Nobody`, except for the first primary key column, where that would make the map ignore
