@@ -52,7 +52,7 @@ pub fn take_erased(
     entries: &mut Vec<UndoEntry>,
     waiting: &WaitingEntries,
 ) -> Vec<ErasedRow> {
-    let is_erased = |entry: &UndoEntry| !entry.has_values() || waiting.contains_undone(&entry.id);
+    let is_erased = |entry: &UndoEntry| !entry.has_values() || waiting.contains_undone(entry);
     let mut positions = HashMap::new();
     let mut rows = Vec::<ErasedRow>::new();
     for entry in entries.iter().filter(|entry| is_erased(entry)) {

@@ -1,14 +1,15 @@
 //! Finds the entries (rows of the audit log) that an undo treats as erased, because the erasure of
 //! their person is only waiting for its deadline. That person was deleted under the log option
-//! `erase_after`, or marked as deleted under the option `deleted_if`. An erasure can also wait for
-//! the answer about a nullable key.
+//! `erase_after`, or marked as deleted under the option `deleted_if`. The erasure of a deleted row
+//! can also wait for the answer about its nullable key.
 //!
 //! Suppose that all diaries are deleted by mistake, Wren then deletes her account, and a new member
 //! takes her name. Her diary is still in the log, but a revert must not give it to the new member.
 //! Her entries are usable only by an undo that restores her too, which cancels her erasure. A
 //! marked person is restored when the undo's UPDATE removes her mark.
 
-use super::{entries, log_tables};
+use super::entries::{self, UndoEntry};
+use super::log_tables;
 use crate::engines::audit::Operation;
 use crate::engines::audit::layout::EntryLayout;
 use crate::engines::audit::scope::table_index_of_entry;
@@ -28,7 +29,7 @@ pub struct KnownWaits(Vec<WaitingPerson>);
 
 impl KnownWaits {
     pub fn read() -> KnownWaits {
-        KnownWaits(Snapshot::Latest.run(waiting::with_unfinished))
+        KnownWaits(Snapshot::Latest.run(waiting::all))
     }
 
     /// Returns the waiting people who were deleted after the transaction of `entry_id` began. If
@@ -54,7 +55,7 @@ impl KnownWaits {
         let known: HashMap<_, _> = people
             .map(|one| ((one.people, &one.id), one.deleted_at))
             .collect();
-        let mut new = Snapshot::Latest.run(waiting::with_unfinished);
+        let mut new = Snapshot::Latest.run(waiting::all);
         // An earlier time is no new deletion. It appears if the call has cancelled the later one of
         // an id's two deletions.
         new.retain(|one| known.get(&(one.people, &one.id)) < Some(&one.deleted_at));
@@ -83,6 +84,9 @@ pub struct WaitingEntries {
     /// The DELETE entries of those rows. They always stay usable, so that the result reports why
     /// the person is not restored, such as `value taken`.
     deletions: HashSet<String>,
+    /// The people of [`waiting::unfinished`] whose entries have not been searched for. They are read
+    /// for the first deleted row.
+    unfinished: RefCell<Option<Vec<WaitingPerson>>>,
 }
 
 impl WaitingEntries {
@@ -93,6 +97,7 @@ impl WaitingEntries {
         if people.is_empty() {
             return WaitingEntries {
                 known,
+                log: layout.log.table,
                 ..WaitingEntries::default()
             };
         }
@@ -137,6 +142,7 @@ impl WaitingEntries {
             unsearched: RefCell::default(),
             returning: RefCell::new(returning.collect()),
             deletions,
+            unfinished: RefCell::default(),
         };
         if preview::may_reach(&people, &Vec::from_iter(changed_tables)) {
             found.add_entries_of(&people);
@@ -147,8 +153,17 @@ impl WaitingEntries {
     }
 
     /// Checks an entry of one of the undone transactions.
-    pub fn contains_undone(&self, entry_id: &str) -> bool {
-        self.ids.borrow().contains(entry_id)
+    pub fn contains_undone(&self, entry: &UndoEntry) -> bool {
+        if entry.operation == Operation::Delete {
+            let mut all = self.unfinished.borrow_mut();
+            let all = all.get_or_insert_with(|| Snapshot::Latest.run(waiting::unfinished));
+            let is_later = |one: &mut WaitingPerson| Some(one.deleted_at) >= entry.origin.time;
+            let people: Vec<_> = all.extract_if(.., is_later).collect();
+            if !people.is_empty() {
+                self.add_entries_of(&people);
+            }
+        }
+        self.ids.borrow().contains(&entry.id)
     }
 
     /// Checks any entry of the log.
@@ -158,7 +173,7 @@ impl WaitingEntries {
         if !people.is_empty() {
             self.add_entries_of(&people);
         }
-        self.contains_undone(entry_id)
+        self.ids.borrow().contains(entry_id)
     }
 
     /// Returns the people whose entries an attempt has used without cancelling their erasure. Call
@@ -166,7 +181,7 @@ impl WaitingEntries {
     pub fn unrestored_people(&self) -> Vec<WaitingPerson> {
         let mut returning = self.returning.borrow().clone();
         if !returning.is_empty() {
-            let now = Snapshot::Latest.run(waiting::with_unfinished);
+            let now = Snapshot::Latest.run(waiting::all);
             let now: HashSet<_> = now.iter().map(identity).collect();
             returning.retain(|one| now.contains(&identity(one)));
         }
@@ -195,7 +210,9 @@ pub fn blocks_restore(
     target: &UndoTarget,
     key: &PackedRow,
 ) -> bool {
+    let unfinished = KnownWaits(Snapshot::Latest.run(waiting::unfinished));
     let mut people = known.deleted_since(layout, Some(entry_id));
+    people.extend(unfinished.deleted_since(layout, Some(entry_id)));
     people.retain(|one| !target.relatives.contains(&one.people) || one.id != target.key_text(key));
     preview::may_reach(&people, &target.relatives)
         && Snapshot::Latest

@@ -39,9 +39,13 @@ WHERE people = $1::regclass AND ($2 IS NULL OR id = ANY ($2)) ORDER BY deleted_a
 
 const READ: &str = "
 SELECT people::oid, id, min(due_at), min(due_at) <= now(), max(deleted_at)
-FROM (SELECT people, id, due_at, deleted_at FROM community_state.waiting_erasure
-      UNION ALL SELECT people, id, erased_at, erased_at FROM community_state.erasure WHERE $1 AND keys -> 0 ? 'unfinished') AS waits
-GROUP BY 1, 2 ORDER BY 1, 3";
+FROM community_state.waiting_erasure GROUP BY 1, 2 ORDER BY 1, 3";
+
+const READ_UNFINISHED: &str = "
+SELECT people::oid, id, erased_at, true, erased_at FROM community_state.erasure e
+WHERE keys -> 0 ? 'unfinished' AND NOT EXISTS (
+    SELECT FROM community_state.waiting_erasure w WHERE (w.people, w.id) = (e.people, e.id))
+ORDER BY 1, 3";
 
 /// Skips the deletions that a running undo has cancelled. `searched_at` makes the next search read
 /// the whole log.
@@ -161,18 +165,17 @@ pub fn add(people: Oid, ids: Vec<String>, microseconds: i64) {
 
 /// Returns the people whose erasure is waiting, ordered by table and then by deadline.
 pub fn all() -> Vec<WaitingPerson> {
-    read_people(false)
+    read_people(READ)
 }
 
-/// Returns the people of [`all`], and those whose erasure has run but waits for an answer.
-pub fn with_unfinished() -> Vec<WaitingPerson> {
-    read_people(true)
+/// Returns the people whose erasure has run, but still waits for the answer to a question.
+pub fn unfinished() -> Vec<WaitingPerson> {
+    read_people(READ_UNFINISHED)
 }
 
-fn read_people(includes_unfinished: bool) -> Vec<WaitingPerson> {
-    let arguments = [includes_unfinished.into()];
+fn read_people(sql: &str) -> Vec<WaitingPerson> {
     let read = || {
-        query::rows(Uncached(READ), &arguments, |row| WaitingPerson {
+        query::rows(Uncached(sql), &[], |row| WaitingPerson {
             people: row.required(1),
             id: row.required(2),
             due_at: row.required(3),
