@@ -1,6 +1,7 @@
 """Runs this app's own queries."""
 
 import json
+from collections.abc import Mapping
 from decimal import Decimal
 from typing import Any
 
@@ -30,6 +31,17 @@ def parse_json(text: str) -> Any:
         return json.loads(text, parse_float=Decimal)
     except (RecursionError, ValueError):  # PostgreSQL allows deeper nesting and longer integers than Python does.
         return text
+
+
+def json_text(value: object) -> str:
+    """Writes a Decimal as a number. `json.dumps` could only make it a string, which would change a JSON document."""
+    if isinstance(value, Mapping):
+        return "{" + ",".join(f"{json.dumps(str(key))}:{json_text(part)}" for key, part in value.items()) + "}"
+    if isinstance(value, list | tuple):
+        return "[" + ",".join(json_text(part) for part in value) + "]"
+    if isinstance(value, Decimal) and value.is_finite():
+        return str(value)
+    return json.dumps(value, default=str)
 
 
 def is_postgres(using: str) -> bool:

@@ -24,7 +24,8 @@ def database_of(target: Table | Model | None, using: str | None) -> str:
     if target is None or isinstance(target, str):
         return DEFAULT_DB_ALIAS
     if isinstance(target, Model):
-        return str(router.db_for_write(type(target), instance=target))
+        # `type()` would return the class of the lazy wrapper around `request.user`.
+        return str(router.db_for_write(target._meta.model, instance=target))
     return str(router.db_for_write(target))
 
 

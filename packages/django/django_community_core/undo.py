@@ -8,7 +8,7 @@ from typing import Any
 from django.db import DatabaseError
 from django.db.models import Model
 
-from .database import diagnostic_of, parse_json, query_atomically
+from .database import diagnostic_of, json_text, parse_json, query_atomically
 from .tables import Table, database_of, key_of, model_of, sql_name_of
 
 REVERT = """SELECT table_name, key, action, columns, outcome, later_entry, later_actor, later_context, confirm_with
@@ -83,7 +83,7 @@ def revert_changes(
 
     Args:
         model: The model that the request was about. None reverts whatever can be reverted.
-        context: The request's context. Pass either this or `entry`.
+        context: The request's context. Pass either this or `entry`. A name that a job reuses selects all its runs.
         entry: An entry of the transaction, or one of each of several transactions.
         confirm: The `items` of a `ConfirmationRequired` that the user has accepted.
 
@@ -92,7 +92,7 @@ def revert_changes(
         DatabaseError: Any other refusal, for example if later changes leave nothing to revert.
 
     Example:
-        revert_changes(Topic, context=row_history(topic)[0].context)
+        revert_changes(Topic, entry=row_history(topic)[0].entry)
     """
     entry = entry_text(entry)
     confirm = items_of(confirm)
@@ -129,7 +129,7 @@ def restore_row(
         restore_row(topic, entry=row_history(topic)[-1].entry)
     """
     using = database_of(row, using)
-    values = json.dumps(dict(overrides or {}), default=str)
+    values = json_text(overrides or {})
     columns = query_atomically(using, RESTORE, sql_name_of(row, using), key_of(row, pk, using), entry, values, before)
     return {name: parse_json(text) for name, text in columns}
 

@@ -8,6 +8,7 @@ from unittest import skipIf
 import django
 from django.contrib.auth.models import AnonymousUser, User
 from django.db import DatabaseError, transaction
+from django.utils.functional import SimpleLazyObject
 from django_community_core import (
     ConfirmationRequired,
     acting,
@@ -80,6 +81,15 @@ class Reading(Committed):
         note = Note.objects.using("second").create(text="Far")
         self.assertEqual(row_history(note)[0].changes["text"], (None, "Far"))
 
+    def test_a_router_gets_the_model_of_a_lazy_instance_such_as_the_user_of_a_request(self):
+        class Router:
+            def db_for_write(self, model, **_hints):
+                return "second" if model._meta.model_name == "note" else None
+
+        with self.settings(DATABASE_ROUTERS=[Router()]):
+            note = Note.objects.create(text="Far")
+            self.assertEqual(row_history(SimpleLazyObject(lambda: note))[0].changes["text"], (None, "Far"))
+
     @skipIf(django.VERSION < (5, 2), "composite keys")
     def test_a_row_with_a_composite_key_has_a_history_and_a_name(self):
         run("SELECT community_core.audit_tables(tables => '{tests_seat}')")
@@ -139,6 +149,13 @@ class Undoing(Committed):
         Note.objects.filter(pk=self.note.pk).delete()
         restore_row(Note, self.note.pk, entry=insert.entry)
         self.assertEqual(values_of(self.note), ("Old", 1))
+
+    def test_a_document_from_the_history_keeps_its_fractions_as_an_override(self):
+        document = {"prices": [1.5, "2.5"], 'a "key"': {"rate": 0.25}}
+        edit(self.note, document=document)
+        newest, *_, insert = row_history(self.note)
+        restore_row(self.note, entry=insert.entry, overrides={"document": newest.changes["document"][1]})
+        self.assertEqual(values_of(self.note), ("Old", document))
 
     def test_an_undo_in_a_view_that_has_not_read_the_user_has_the_actor(self):
         self.request(lambda _request: revert_changes(Note, context=self.context))
