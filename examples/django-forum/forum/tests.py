@@ -168,6 +168,15 @@ class Committed(TransactionTestCase):
         self.assertEqual(Topic.objects.values_list("title", "options").get(), ("Later", {}))
         self.assertEqual(self.client.post("/topics/1/undo", form).status_code, 422)
 
+    def test_the_forums_own_view_undoes_a_whole_request_but_only_one_run_of_a_job(self):
+        self.client.force_login(User.objects.get(pk=2))
+        for context, expected in ((None, "Hello"), ("hourly renaming", "Second")):
+            with acting(2, context):
+                for title in ("Second", "Third"):
+                    Topic.objects.update(title=title)
+            self.client.post("/topics/1/undo", {"entry": row_history(Topic, 1)[0].entry})
+            self.assertEqual(Topic.objects.get().title, expected)
+
     def test_the_functions_of_the_guide_read_and_restore(self):
         topic = Topic.objects.get()
         moderator = User.objects.get(pk=2)

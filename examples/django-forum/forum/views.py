@@ -1,3 +1,4 @@
+import re
 from dataclasses import asdict
 
 from django.contrib.auth.decorators import permission_required
@@ -22,10 +23,14 @@ def reply(request: HttpRequest, topic_id: int) -> HttpResponse:
 def undo(request: HttpRequest, topic_id: int) -> HttpResponse:
     entry = request.POST.get("entry")
     changes = [c for c in row_history(Topic, topic_id) if c.entry == entry]
-    if not changes or not changes[0].context:
+    if not changes:
         return HttpResponse(status=404)
+    context = changes[0].context
+    # A named context, such as "nightly clean-up", covers all runs of its job.
+    if not re.fullmatch("[0-9a-f-]{36}", context or ""):
+        context = None
     try:
-        revert_changes(Topic, context=changes[0].context,
+        revert_changes(Topic, context=context, entry=None if context else entry,
                        confirm=request.POST.getlist("confirm"))
     except ConfirmationRequired as refusal:
         lines = [asdict(line) for line in refusal.lines]
