@@ -19,6 +19,9 @@ class Orphans(Committed):
                SELECT community_core.declare_people('auth_user');
                DELETE FROM "Page Paragraph"; DELETE FROM tests_page""")
         self.addCleanup(run, "SELECT community_core.undeclare_people('auth_user')")
+        # The log's option erase_after applies only if an erasure reads that log.
+        run("SELECT community_core.declare_rows('tests_draft', 'author_id', 'own')")
+        self.addCleanup(run, "SELECT community_core.undeclare_personal_data('tests_draft', 'author_id')")
         query("default", "SELECT community_core.set_option(%s, 'erase_after', '0')", log_name())
         self.addCleanup(query, "default", "SELECT community_core.set_option(%s, 'erase_after', NULL)", log_name())
         self.note = Note.objects.filter(pk=Note.objects.create(text="Old", document=1).pk)
@@ -60,9 +63,6 @@ class Orphans(Committed):
     def test_an_orphan_returns_while_the_erasure_of_its_editor_is_delayed(self):
         query("default", "SELECT community_core.set_option(%s, 'erase_after', '7 days')", log_name())
         self.addCleanup(query, "default", "SELECT community_core.set_option(%s, 'erase_after', NULL)", log_name())
-        # An erasure is only scheduled if the log can have something to erase.
-        run("SELECT community_core.declare_rows('tests_draft', 'author_id', 'own')")
-        self.addCleanup(run, "SELECT community_core.undeclare_personal_data('tests_draft', 'author_id')")
         self.addCleanup(query, "default", "SELECT community_core.erase_person('auth_user', %s)", str(self.bob.pk))
         self.delete_pages()
         self.bob.delete()
