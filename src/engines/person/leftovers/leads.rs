@@ -34,6 +34,7 @@ use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, LinkValue, Person};
 use crate::engines::person::spec::Id;
+use crate::engines::person::starts::deadlines;
 use crate::engines::person::starts::marks;
 use crate::pg::catalog;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
@@ -129,7 +130,7 @@ fn last_search_times(links: &[Link], people: &[ColumnRef]) -> FxHashMap<LinkRefe
     let mut times = FxHashMap::default();
 
     // The last search has skipped the shared rows that were deleted less than `erase_after` before.
-    let delay = job::delay_of_shared_rows(links).unwrap_or(0);
+    let delay = deadlines::delay_of_shared_rows(links).unwrap_or(0);
 
     for erasure in queued::all() {
         let person = Person {

@@ -216,6 +216,14 @@ pub fn carry_out_in(log: Oid) {
     }
 }
 
+/// Returns the longest `erase_after`, in microseconds, among the logs of the tables that have a link
+/// with the answer `shared`.
+pub fn delay_of_shared_rows(links: &[Link]) -> Option<i64> {
+    let shared = links.iter().filter(|link| link.entry.is_shared());
+    let logs = shared.flat_map(|link| job::erasable_logs(&link.table, Reason::Deletion));
+    logs.filter_map(|logged| logged.erasure_delay()).max()
+}
+
 /// Returns the option that has caused the oldest wait of the people `ids`, or of all for `None`.
 pub fn delaying_option(people: Oid, ids: Option<Vec<String>>) -> &'static str {
     match waiting::of_table(people, ids).first() {

@@ -342,7 +342,7 @@ fn repeat(links: &[Link], key: &ColumnRef, stored: &[&QueuedErasure], delay_of_m
     };
 
     // The search must also read the entries that the previous one has spared.
-    let delay = delay_of_mark.or_else(|| job::delay_of_shared_rows(links));
+    let delay = delay_of_mark.or_else(|| deadlines::delay_of_shared_rows(links));
     let since = last.into_inner().saturating_sub(delay.unwrap_or(0));
     let reason = Reason::Repetition(since.try_into().unwrap_or(last));
     let mut job = Job::new(links, key.clone(), reason);
