@@ -56,7 +56,7 @@ mod tests {
     }
 
     #[pg_test]
-    fn attaching_twice_is_attaching_once() {
+    fn creating_a_canonical_pair_twice_is_creating_it_once() {
         run("CREATE TEMP TABLE c (b int, a int); INSERT INTO c (a, b) VALUES (1, 2), (3, 9)");
         for _ in 0..2 {
             run("SELECT community_core.create_canonical_pair('c', 'a', 'b')");
