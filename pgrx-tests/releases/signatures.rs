@@ -48,8 +48,10 @@ fn a_dump_with_a_grant_on_all_routines_restores_with_that_grant() {
     let database = installed("0.13.0");
     let grant = "GRANT EXECUTE ON ALL ROUTINES IN SCHEMA community_core TO pg_monitor";
     run(&mut database.connect(), grant);
-    let granted =
-        format!("{SIGNATURES} AND has_function_privilege('pg_monitor', oid, 'EXECUTE') ORDER BY 1");
+    // The role may also call the functions that a later release grants to PUBLIC.
+    let granted = format!(
+        "{SIGNATURES} AND 'pg_monitor'::regrole IN (SELECT grantee FROM aclexplode(proacl)) ORDER BY 1"
+    );
 
     let before = texts(&mut database.connect(), &granted);
     let after = texts(&mut database.restored().connect(), &granted);

@@ -12,7 +12,7 @@ ALTER TABLE shops ADD api_token text, ADD password text;
 RESET community_core.follow_ddl;
 SET SESSION AUTHORIZATION :"owner";
 SELECT hint FROM test.warnings \gexec
-SELECT test.equal(count(*), 1, 'the unchanged hint decides nothing') FROM test.warnings;
+SELECT test.equal(count(*), 2, 'the unchanged hints decide nothing about either column') FROM test.warnings;
 
 BEGIN;
 SELECT offer[1] FROM test.warnings, regexp_matches(hint, '/\* if .*?: (.*?) \*/', 'g') AS offer \gexec

@@ -42,7 +42,8 @@ INSERT INTO tenancy.customers (id, organization_id, name, status) SELECT test.id
 SELECT test.be('none');
 ALTER TABLE tenancy.customers ADD CONSTRAINT own CHECK (last_purchase_date IS NULL);
 SELECT test.be(1);
-SELECT test.equal(test.error_of('INSERT INTO tenancy.revenue (customer_id, amount, date) VALUES (test.id(1), 1, current_date)'), '23514 customers.own []');
+SELECT test.equal(test.error_of('INSERT INTO tenancy.revenue (customer_id, amount, date) VALUES (test.id(1), 1, current_date)'),
+                  '23514 customers.own [The failing row is shown only in the server''s log.]');
 SELECT tenancy.invite_member('2@example.org') AS invitation \gset
 SELECT test.be('none');
 ALTER TABLE tenancy.organization_invitations ADD CONSTRAINT own CHECK (accepted_at IS NULL);

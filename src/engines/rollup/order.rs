@@ -11,6 +11,12 @@ use crate::pg::catalog::{lookup, triggers};
 use crate::pg::writer;
 use crate::state::module_tables;
 use pgrx::pg_sys::Oid;
+use std::cell::Cell;
+use std::mem::DropGuard;
+
+backend_state! {
+    static IS_INSTALLING: Cell<bool> = const { Cell::new(false) };
+}
 
 /// Checks whether the table or a partition has a BEFORE trigger that is neither a feature's nor a
 /// module's. Also returns true if it has [`FIRST`] already, whose argument must stay current.
@@ -24,7 +30,7 @@ pub fn needs_first_trigger(table: Oid) -> bool {
 
     // A module's triggers are only recorded after its script, so the installer asks again then.
     others.retain(|name| own.iter().all(|one| one.name != *name));
-    if others.is_empty() || module_script::is_running() {
+    if others.is_empty() || module_script::is_running() || IS_INSTALLING.get() {
         return false;
     }
     let of_module = module_tables::named_triggers(&Table::existing(table).name);
@@ -38,8 +44,13 @@ pub fn add_first_trigger(table: Oid) {
     }
 }
 
-/// Runs after a module was installed, because it may have adopted a table with triggers.
-pub fn add_first_triggers_in(schema: &str) {
+/// Runs the installation of a module, and then adds [`FIRST`] to the adopted tables that need it. The
+/// module's own triggers would count as the application's until the installation has recorded them.
+pub fn after_installation(schema: &str, install: impl FnOnce()) {
+    let restore = DropGuard::new(IS_INSTALLING.replace(true), |was| IS_INSTALLING.set(was));
+    install();
+    drop(restore);
+
     for parent in store::all::<Children>() {
         if parent.table.name.schema == schema {
             add_first_trigger(parent.table.oid);

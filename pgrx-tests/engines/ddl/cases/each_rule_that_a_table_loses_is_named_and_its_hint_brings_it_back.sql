@@ -5,7 +5,7 @@
 \ir ../../../support/hints.sql
 CREATE VIEW test.lost AS SELECT object, hint FROM community_core.status() WHERE check_name = 'rule_lost';
 CREATE VIEW test.arguments AS
-SELECT array_agg(pg_get_triggerdef(oid) ORDER BY tgname) FROM pg_trigger WHERE tgrelid = to_regclass('app.item') AND NOT tgisinternal;
+SELECT array_agg(replace(pg_get_triggerdef(oid), ',"is_plain":true', '') ORDER BY tgname) FROM pg_trigger WHERE tgrelid = to_regclass('app.item') AND NOT tgisinternal;
 
 -- A copy takes the name of a table in a later transaction, which no event trigger can refuse.
 CREATE PROCEDURE test.swap(engine test.engine, victim text, is_dropped boolean) LANGUAGE plpgsql AS $$

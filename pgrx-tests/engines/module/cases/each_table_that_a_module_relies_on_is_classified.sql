@@ -14,6 +14,8 @@ SELECT test.equal(string_agg(t::text, ', '), NULL, 'needless entries') FROM (TAB
 CREATE VIEW test.needed AS
 SELECT DISTINCT module, name FROM test.reached
 WHERE start = 'write' AND kind = 'function' AND runs_as_owner AND is_granted AND NOT is_used_by_owner
+  -- The trigger that keeps a customer's imported dates first checks whether it may call this one.
+  AND name <> 'administered_organization_id'
 -- The policies that an earlier part or release has left need this one.
 UNION SELECT DISTINCT module, 'caller_id' FROM test.authorizing;
 SELECT test.equal(string_agg(module || '.' || name, ', '), NULL, 'helpers that are missing or needless')
