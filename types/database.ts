@@ -1130,7 +1130,7 @@ export namespace linkup {
     expires_at: Timestamp | null;
     id: Generated<string>;
     /**
-     * If the value is stripe, the entitlement is updated with the subscription. An entitlement with another value, such as gift, is replaced by a paid subscription only after it has expired.
+     * If the value is stripe, the entitlement is updated with the subscription. An entitlement with another value, such as gift, is replaced by a paid subscription once it has expired, has both flags off, or is deleted.
      */
     source: Generated<string>;
     updated_at: Generated<Timestamp>;
@@ -1441,6 +1441,9 @@ export namespace linkup {
   export interface SafetyHoldTable {
     applied_at: Timestamp | null;
     applied_by_admin: string | null;
+    /**
+     * The time at which the hold was lifted. Setting it also sets state to none. A new hold clears it.
+     */
     cleared_at: Timestamp | null;
     created_at: Generated<Timestamp>;
     expires_at: Timestamp | null;
@@ -1612,7 +1615,7 @@ export namespace linkup {
      */
     deleted_at: Timestamp | null;
     /**
-     * Stored in lower case.
+     * Stored in lower case. The type is citext if the database had that extension at the installation, and otherwise text.
      */
     email: string | null;
     first_name: string;
@@ -3508,7 +3511,7 @@ export namespace tenancy {
     id: Generated<string>;
     industry: string | null;
     /**
-     * The date of the customer's latest revenue with a positive amount, at midnight UTC. Maintained by the counter engine. The service role can import a date in an INSERT, which only a later sale replaces.
+     * The date of the customer's latest revenue with a positive amount, at midnight UTC. Maintained by the counter engine. An admin or the service role can import a date in an INSERT, which only a later sale replaces.
      */
     last_purchase_date: Timestamp | null;
     name: string;
