@@ -30,6 +30,10 @@ SELECT id, name, stage, industry, 'Building in ' || industry || '.' FROM person
 ON CONFLICT (user_id) DO UPDATE SET display_name = excluded.display_name, stage = excluded.stage, industry = excluded.industry;
 INSERT INTO founders.investor_readiness_scores (user_id, overall_score)
 SELECT id, round((25 + 8 * (n % 4) + 40 * random())::numeric, 1) FROM person ORDER BY n;
+-- The module leaves access to the scores to the application. This one shows founders their own.
+CREATE POLICY own_scores ON founders.investor_readiness_scores FOR SELECT TO authenticated
+    USING (user_id = (SELECT auth.uid()));
+GRANT SELECT ON founders.investor_readiness_scores TO authenticated;
 INSERT INTO founders.consent_preferences (user_id, category, enabled)
 SELECT id, category, n <= 6 OR random() < 0.9 FROM person, unnest('{benchmarks,directory,social_feed}'::text[]) AS category ORDER BY n, category;
 INSERT INTO founders.social_feed_posts (author_id, post_type, title, content, created_at)
