@@ -5,6 +5,14 @@ fn main() {
     if std::env::var_os("CARGO_FEATURE_EXTERNAL_SQL").is_none() {
         println!("cargo::rerun-if-changed=sql");
     }
+    if std::env::var("CARGO_CFG_TARGET_OS").is_ok_and(|system| system != "macos") {
+        // src/pg/unwinding/catching.rs gives the reason.
+        println!("cargo::rustc-link-arg-cdylib=-Wl,--wrap=AllocSetContextCreateInternal");
+    } else {
+        println!(
+            "cargo::warning=community_core supports only Linux: on macOS, a failed allocation can restart the server"
+        );
+    }
     #[cfg(feature = "pg_test")]
     declare_optional_things();
     #[cfg(not(feature = "pg_test"))]

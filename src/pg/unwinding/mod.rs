@@ -11,6 +11,8 @@
 //! have left. Memory that outlives transactions goes through [`garbage`].
 
 pub(in crate::pg) mod callbacks;
+#[cfg(not(target_os = "macos"))]
+mod catching;
 pub(in crate::pg) mod garbage;
 pub(in crate::pg) mod holders;
 pub mod report;
