@@ -51,7 +51,7 @@ CREATE INDEX community_posts_category_idx ON community_posts (category, created_
 -- of the cost of caller_id, which switches the role and starts PL/pgSQL.
 CREATE POLICY community_posts_select_member ON community_posts
     FOR SELECT TO authenticated
-    USING ((deleted_at IS NULL AND ((SELECT community_core.is_living_caller()) OR (SELECT @private@.caller_id()) IS NOT NULL))
+    USING ((deleted_at IS NULL AND (SELECT community_core.is_living_caller() OR @private@.caller_id() IS NOT NULL))
            OR author_id = (SELECT @private@.caller_id()) OR (SELECT is_staff()));
 CREATE POLICY community_posts_insert_own ON community_posts
     FOR INSERT TO authenticated

@@ -33,7 +33,9 @@ pub mod tests {
     // 0003, and the same for every other function that is asked nothing of the row: it is asked once.
     #[pg_test]
     pub fn a_policy_asks_who_is_asking_once_and_not_for_each_row() {
-        let asked = "regexp_replace(coalesce(qual, '') || ' ' || coalesce(with_check, ''), '(?i)(select|from) +[a-z_.]+\\(', 'wrapped', 'g')";
+        // A subquery runs once, whether it makes one call or joins two with OR.
+        let asked = "regexp_replace(coalesce(qual, '') || ' ' || coalesce(with_check, ''),
+            '(?i)(select|from) +(\\([a-z_.]+\\(\\) OR \\()?[a-z_.]+\\(', 'wrapped', 'g')";
         let bare = format!(
             "{asked} ~ '(auth\\.[a-z_]+|current_setting)\\('
              OR {asked} ~ ('(community_core|' || (SELECT string_agg(schema, '|') FROM module) || ')\\.[a-z_]+\\(([^a-z]*|''[^'']*''::text)\\)')"
