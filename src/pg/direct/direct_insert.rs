@@ -174,10 +174,16 @@ impl Ready<'_> {
             let (state, context) = (&raw mut (*self.row).pi_state, (*self.row).pi_exprContext);
             let slot = (*state).resultslot;
             (*context).ecxt_param_list_info = parameter_list(arguments);
+            // From 18 on, a projection has no result, and asserts that it gets no place for one.
+            let mut is_null = false;
+            let is_null = match pg_sys::PG_MAJORVERSION_NUM {
+                ..18 => &raw mut is_null,
+                _ => std::ptr::null_mut(),
+            };
             pg_sys::ffi::pg_guard_ffi_boundary(|| {
                 (*state)
                     .evalfunc
-                    .map(|evaluate| evaluate(state, context, &mut false))
+                    .map(|evaluate| evaluate(state, context, is_null))
             });
 
             for (column, value) in replaced {
