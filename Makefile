@@ -18,7 +18,7 @@ SOURCES = src sql scripts .cargo build.rs Cargo.toml Cargo.lock community_core.c
 
 help: ## list these targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
-	@echo "  PG=15|16|17|18 chooses the PostgreSQL, PG_CONFIG=/path/pg_config an installation of your own"
+	@echo "  PG=15|16|17|18|19 chooses the PostgreSQL, PG_CONFIG=/path/pg_config an installation of your own"
 
 setup: ## install what building and testing need; nothing the second time
 	@scripts/setup $(PG)

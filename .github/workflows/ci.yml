@@ -28,6 +28,7 @@ jobs:
           - { part: test-16, arch: amd64 }
           - { part: test-17, arch: amd64 }
           - { part: test-18, arch: amd64 }
+          - { part: test-19, arch: amd64 }
           - { part: stock-18, arch: amd64 }
     runs-on: ${{ matrix.arch == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
     timeout-minutes: 90
@@ -54,6 +55,13 @@ jobs:
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
           rustup component add clippy rustfmt
+      # scripts/setup prefers a version that apt offers.
+      - name: Add PGDG's repository, which has PostgreSQL 19
+        if: matrix.part == 'test-19'
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends postgresql-common
+          /usr/share/postgresql-common/pgdg/apt.*.sh -y
       - uses: actions/cache@v6
         with:
           path: |

@@ -22,7 +22,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        major: [15, 16, 17, 18]
+        major: [15, 16, 17, 18, 19]
         arch: [amd64, arm64]
     env:
       MAJOR: ${{ matrix.major }}

@@ -8,15 +8,15 @@ import tarfile
 
 from machine import CHECKOUT, MachineTest
 
-SUPPORTED = [15, 16, 17, 18]
+SUPPORTED = [15, 16, 17, 18, 19]
 
 
 class Setup(MachineTest):
     def test_the_default_version_matches_a_model_on_random_machines(self) -> None:
         choices = random.Random(1)
         for _ in range(20):
-            installed = choices.sample(range(14, 20), choices.randrange(3))
-            offered = choices.sample(range(14, 20), choices.randrange(3))
+            installed = choices.sample(range(14, 21), choices.randrange(3))
+            offered = choices.sample(range(14, 21), choices.randrange(3))
             for folder in ("debian", "own"):
                 shutil.rmtree(self.home / folder, ignore_errors=True)
             for major in installed:
@@ -28,7 +28,7 @@ class Setup(MachineTest):
                 if usable:
                     self.assertEqual(int(self.shell("scripts/pg-major")), 15 if 15 in usable else usable[-1])
                 else:
-                    self.assertIn("found no PostgreSQL 15 to 18", self.shell("scripts/pg-major", fails=True))
+                    self.assertIn("found no PostgreSQL 15 to 19", self.shell("scripts/pg-major", fails=True))
 
     def test_debian_13_gets_its_own_postgresql_and_root_runs_only_apt(self) -> None:
         self.add_apt([17])
@@ -53,11 +53,11 @@ class Setup(MachineTest):
 
     def test_an_unusable_pg_config_is_refused_with_the_reason(self) -> None:
         self.install_postgres("opt/16")
-        self.install_postgres("opt/19")
+        self.install_postgres("opt/20")
         (self.home / "opt/16/postgres.h").unlink()
         for argument, reason in (
             ("absent", "is not a program"),
-            ("opt/19/bin/pg_config", "19 is not supported yet"),
+            ("opt/20/bin/pg_config", "PG=20 is not supported"),
             ("opt/16/bin/pg_config", "has no server headers"),
             ("opt/16/bin/pg_config PG=17", "is PostgreSQL 16, not 17"),
         ):

@@ -9,7 +9,7 @@ use pgrx::pg_sys::{
 };
 use std::ffi::{c_char, c_int};
 
-// SAFETY: these are the declarations of PostgreSQL 15 to 18.
+// SAFETY: these are the declarations of PostgreSQL 15 to 19.
 unsafe extern "C" {
     pub fn ExecStoreVirtualTuple(slot: *mut TupleTableSlot) -> *mut TupleTableSlot;
     pub fn GetCurrentTimestamp() -> TimestampTz;
