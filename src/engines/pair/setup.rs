@@ -121,12 +121,12 @@ pub fn add_order_check(table: &Table, low: &str, high: &str) {
     ));
 }
 
-/// Finds a CHECK of table $1 on exactly the two columns $2 whose text has `<`, `>` or `<>`, and no
-/// OR. This is a heuristic for rejecting equal ids: it also matches `NOT (a > b)`, which allows
-/// them.
+/// Finds an enforced CHECK of table $1 on exactly the two columns $2 whose text has `<`, `>` or
+/// `<>`, and no OR. This is a heuristic for rejecting equal ids: it also matches `NOT (a > b)`,
+/// which allows them.
 const STRICT_CHECK: &str = r"
 SELECT true FROM pg_constraint WHERE conrelid = $1 AND contype = 'c' AND cardinality(conkey) = 2 AND conkey <@ $2
-  AND pg_get_constraintdef(oid) ~ '[ .](<|>|<>)[ )]' AND pg_get_constraintdef(oid) !~ ' OR '";
+  AND pg_get_constraintdef(oid) ~ '[ .](<|>|<>)[ )]' AND pg_get_constraintdef(oid) !~ ' OR | NOT ENFORCED$'";
 
 /// Returns true if the text of a CHECK, such as `a < b` or `a <> b`, suggests that it rejects equal
 /// ids. This reads only the catalog, so it needs no privilege on the table.
