@@ -18,7 +18,7 @@ SELECT min(entry::int) AS entry FROM audit_feed('boards') \gset
 CALL later('31', $$INSERT INTO questions VALUES (4, NULL, 'a')$$);
 SELECT test.equal(preview('questions'), 'boards 1 {total} stays with transaction by 31; questions 1 value taken by 31; '
                                         'questions 2 {place} stays with transaction by 31; questions 3 reverted');
-SELECT test.fails(format($$SELECT revert_changes('questions', %L, confirm => '{partial}')$$, :entry), '55000', 'other changes stay too First revert the later changes');
+SELECT test.fails(format($$SELECT revert_changes('questions', %L, confirm => '{partial}')$$, :entry), '55000', 'other changes stay too .*later change is the reason');
 SELECT test.equal(lines(format($$SELECT * FROM revert_changes('public_audit.audit_log', %L, dry_run => true)$$, :entry)),
                   'boards 1 {total} reverted; questions 1 value taken by 31; questions 2 {place} reverted');
 SELECT test.fails(revert('tags'), '22023', 'it changed public.boards, public.questions');

@@ -17,3 +17,10 @@ SELECT test.holds(min(detail) ~ 'publishes nothing.*benchmark_coverage') FROM ac
 INSERT INTO consents SELECT id FROM staff;
 CALL refresh();
 SELECT test.holds(min(detail) ~ 'margin of error is within max_error') FROM accuracy;
+
+-- The consent view of benchmark_table() takes no rows, so the hint refers to the caller's own column.
+CREATE TABLE guests AS SELECT n AS id, 20 + n AS age, false AS shares FROM generate_series(1, 20) AS n;
+ALTER TABLE guests ADD PRIMARY KEY (id);
+SELECT community_core.benchmark_table('ages', 'guests', 'id', 'age', 'shares', minimum => 0, maximum => 100);
+SELECT test.holds(min(hint) ~ 'column that you passed as the argument consent')
+FROM community_core.status() WHERE object = 'public.ages' AND detail ~ 'gives a consent';

@@ -32,5 +32,5 @@ UPDATE likes SET note = 'rude' WHERE id = 2;
 SELECT test.holds(refusal('likes', '1') ~ '1 consent'), test.equal(refusal('likes', '2'), 'none');
 SELECT test.fails(format($$SELECT community_core.undo_transaction('likes', %L)$$, entry), '55000', '1 consent'),
        test.fails(format($$SELECT community_core.restore_row('likes', '1', %L)$$, entry), '55000',
-                  'restore_row cannot restore a consent either.*application must write it')
+                  'application must write the consent.*overrides of restore_row')
 FROM community_core.audit_feed('likes', operation => 'DELETE');

@@ -147,6 +147,9 @@ pub fn nobody_consents(
     if holds(&|| query::values(IS_OF_MODULE, &names)) || !tables.any(has_rows) {
         return None;
     }
+    if name.own_consent_view().is_some() {
+        return Some(errors::nobody_has_agreed(&name.view()));
+    }
     Some(errors::nobody_consents(
         &name.view(),
         &consent.relation.name.to_string(),

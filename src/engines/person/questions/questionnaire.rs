@@ -13,7 +13,8 @@ use std::collections::BTreeSet;
 
 const INSTRUCTION: &str = "replace each NULL with 'own' (exported, and erased from the log with the user), \
     with 'shared' (exported, but erased only once the row is deleted, except for its personal columns, as for a post that stays public), \
-    or with 'no' (not exported). Of several columns, keep the one that leads to the user. Copy a line to give some of its tables another answer";
+    or with 'no' (not exported). Where columns are joined by the word or, keep the one that leads to the user. \
+    Copy a line to give some of its tables another answer";
 
 const MAY_ANSWER: &str =
     "SELECT has_function_privilege(to_regproc('community_core.declare_rows'), 'EXECUTE')";
