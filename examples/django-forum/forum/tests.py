@@ -100,7 +100,7 @@ class Committed(TransactionTestCase):
             Topic.objects.update(title=title)
         second = feed("forum_topic")[1]
         refused = self.press(second, confirmed="yes")
-        self.assertIn("First undo the later changes", refused.context["refusal"])
+        self.assertIn("undo them first", refused.context["refusal"])
         self.assertEqual(refused.context["groups"][0].columns(), ["title"])
         self.assertEqual(Topic.objects.get().title, "Third")
         shown = self.press(second, key="1").context["staying"]

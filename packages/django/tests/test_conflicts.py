@@ -98,7 +98,7 @@ class Conflicts(Committed):
         self.note.update(text="Later", document=3)
         self.label.delete()
         refused = self.confirm(first)
-        self.assertIn("First undo the later changes", refused.context["refusal"])
+        self.assertIn("undo them first", refused.context["refusal"])
         for page in second, unticked, refused:
             self.assertNotRegex(page.context["refusal"], "dry_run|confirm|partial|tests_|public")
 

@@ -10,12 +10,11 @@ from django.db import DatabaseError, connections
 
 from ..database import diagnostic_of, query
 
+LATER_CHANGES = "If later changes are in the way, undo them first."
 # The database explains these refusals with table names and SQL arguments. The preview's table shows the same rows.
 ADMIN_REFUSALS = {
-    "none of the remaining changes": "None of the remaining changes can be reverted. First undo the later changes that are in the way.",
-    "none of the changes to the target": (
-        "The change that the request was about cannot be undone. First undo the later changes that are in the way."
-    ),
+    "none of the remaining changes": f"None of the remaining changes can be reverted. {LATER_CHANGES}",
+    "none of the changes to the target": f"The change that the request was about cannot be undone. {LATER_CHANGES}",
 }
 OVERRIDES_HINT = "The admin cannot restore this version exactly. Try the button Undo, which can ask for a confirmation."
 MISSING_PARENT = "This would leave a reference to a row that does not exist. If that row was deleted, restore it first."
