@@ -1,5 +1,5 @@
 -- modules: none
--- Follows the recipe of docs/migrations.md for a migration that somebody else's tool runs.
+-- Follows the recipe of docs/details/migrations.md for a migration that somebody else's tool runs.
 \ir ../salaries.sql
 SELECT publish(dimensions => '{city}');
 RESET ROLE;

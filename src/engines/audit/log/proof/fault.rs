@@ -1,5 +1,5 @@
-//! Faults: the verification failures that `verify_audit()` returns, one per row. docs/audit-logs.md
-//! explains each kind.
+//! Faults: the verification failures that `verify_audit()` returns, one per row.
+//! docs/details/audit-logs.md explains each kind.
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FaultKind {
