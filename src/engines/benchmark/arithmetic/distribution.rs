@@ -1,8 +1,5 @@
 //! Distributes people over blocks so that each gets both high and low values, and checks whether a
 //! block is *fit*, which means safe to publish. Makes no calls to PostgreSQL.
-//!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. A
-//! *bucket* is a rounded value.
 
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 

@@ -1,10 +1,8 @@
 //! Chooses wider groups for people whose own group is too small. It works with numbers of people,
 //! never with their values or their order of arrival. Makes no calls to PostgreSQL.
 //!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. A
-//! *combination* is a person's values in all dimensions, such as (Oslo, nurse). A block's *label*
-//! is the values that its members share, such as (Oslo, any), and its *depth* is their number. That
-//! block has depth 1, and counts in the groups Oslo and total, but in no job.
+//! The *depth* of a label is the number of values that it specifies. A block with the label
+//! (Oslo, any) has depth 1, and counts in the groups Oslo and total, but in no job.
 //!
 //! A combination *deserves* the greatest depth at which it shares a label with k people who deserve
 //! no greater one, whether they are published, in a cooldown or waiting. With k = 5, three nurses

@@ -3,9 +3,8 @@
 //!
 //! No statistic may describe fewer than k people. So a quantile is the mean of a *window* of at
 //! least k neighbouring values: with k = 5, the median of 11 people is the mean of the 4th to 8th.
-//! [`windows`] has the exception for a value that many people share.
-//! The *range* is a benchmark's optional `minimum` and `maximum`, which determine its rounding
-//! *step*.
+//! [`windows`] has the exception for a value that many people share. A benchmark's range determines
+//! its rounding *step*.
 
 use std::ops::Range;
 

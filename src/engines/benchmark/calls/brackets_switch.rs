@@ -1,10 +1,9 @@
-//! Switches a benchmark between blocks and brackets, with its option `brackets`. A *block* is a
-//! fixed set of at least k people who are published and suppressed together.
+//! Switches a benchmark between blocks and brackets, with its option `brackets`.
 //!
 //! Nobody may be published both ways within 30 days, because a reader could use people's brackets
 //! to narrow down their values in a block's sum.
 //!
-//! - Setting the option suppresses all blocks. Brackets exclude their members for the *cooldown*,
+//! - Setting the option suppresses all blocks. Brackets exclude their members for the cooldown,
 //!   unless the benchmark is still [`unread`].
 //! - Resetting it starts a cooldown for everybody, because nothing records whom the brackets have
 //!   included. Setting it again ends that cooldown, since those people were published in brackets.

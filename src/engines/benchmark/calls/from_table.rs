@@ -5,9 +5,6 @@
 //!
 //! A dry run builds a second, *trial* benchmark without triggers, and rolls it back. So it locks
 //! the table only for reading.
-//!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. The
-//! members of a suppressed block are excluded for a *cooldown* of 30 days.
 
 use super::create;
 use super::options::{BRACKETS, OPTIONS};

@@ -1,6 +1,5 @@
 //! Lists the options that `set_option()` accepts for a benchmark, and defines those whose change
-//! suppresses blocks. A *block* is a fixed set of at least k people who are published and
-//! suppressed together.
+//! suppresses blocks.
 
 use super::brackets_switch;
 use crate::attachment::options::OptionDefinition;

@@ -1,10 +1,8 @@
 //! Refreshes a benchmark: reads the changed people from its source query, suppresses or renews
 //! their blocks, and forms new blocks.
 //!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. To
-//! *renew* it is to publish its members' current values. The *monthly regrouping* puts people from
-//! groups that are too small into wider ones, such as their city without their job. Each *series*,
-//! such as a survey question, has separate statistics.
+//! To *renew* a block is to publish its members' current values. The *monthly regrouping* puts
+//! people from groups that are too small into wider ones, such as their city without their job.
 
 use super::brackets_switch;
 use crate::engines::benchmark::arithmetic::labels::Occasion;

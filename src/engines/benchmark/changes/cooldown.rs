@@ -1,8 +1,7 @@
 //! Suppresses all blocks of a benchmark at once, after a change of its definition or lost commits.
 //!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. The
-//! members of a suppressed block are excluded for a *cooldown* of 30 days. `<name>_memory` stores
-//! the cooldowns of people who have no row in `<name>_people`, under a salted hash of the id.
+//! `<name>_memory` stores the cooldowns of people who have no row in `<name>_people`, under a
+//! salted hash of the id.
 
 use crate::engines::benchmark::objects::layout;
 use crate::engines::benchmark::objects::name::BenchmarkName;

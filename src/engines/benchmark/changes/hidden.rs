@@ -1,11 +1,9 @@
 //! Finds the blocks that withdrawals hide. Readers subtract them from the statistics, and the next
 //! refresh suppresses the same blocks permanently.
 //!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. A
-//! *withdrawal* is a row of `<name>_withdrawn`, which a trigger inserts when a person revokes a
+//! A *withdrawal* is a row of `<name>_withdrawn`, which a trigger inserts when a person revokes a
 //! consent, loses a value or changes group. A *joint renewal* publishes the current values of
-//! several blocks that have k changed members between them. The *range* is the benchmark's optional
-//! `minimum` and `maximum`.
+//! several blocks that have k changed members between them.
 
 use crate::engines::benchmark::arithmetic::statistics::is_scale;
 use crate::engines::benchmark::objects::name::{BenchmarkName, fill_placeholder};

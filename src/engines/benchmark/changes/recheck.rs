@@ -2,9 +2,6 @@
 //! consents, has a value and belongs to their block's group is queued for the next refresh. Anybody
 //! else gets a row in `<name>_withdrawn`, which hides their block. A benchmark without a view needs
 //! only [`Checker::retract_withdrawals`].
-//!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. Its
-//! *label* is the dimension values that they share, with NULL for any value.
 
 use super::{hidden, queue};
 use crate::engines::benchmark::objects::name::{

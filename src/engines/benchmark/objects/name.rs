@@ -2,10 +2,6 @@
 //!
 //! A benchmark `pay` has the view `pay` for readers, the view `pay_source` around the user's query,
 //! and tables with a *suffix*, such as `pay_people`, which statements write as `<people>`.
-//!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. The
-//! members of a suppressed block are excluded for a *cooldown* of 30 days. A *bucket* is a rounded
-//! value. Each *series*, such as a survey question, has separate statistics.
 
 use super::consent::ConsentRelation;
 use super::person_id::{IdColumn, IdType};

@@ -1,5 +1,5 @@
-//! The *range* of a benchmark is its optional `minimum` and `maximum`. Only the definition of the
-//! view `<name>_source` stores it, as a condition that excludes other values.
+//! Reads a benchmark's range. Only the definition of the view `<name>_source` stores it, as a
+//! condition that excludes other values.
 
 use super::name::{BenchmarkName, SOURCE};
 use crate::engines::benchmark::arithmetic::statistics;

@@ -1,12 +1,8 @@
 //! The SQL of a refresh. [`BenchmarkName::sql`] fills the placeholders: for a benchmark `pay`,
 //! `<people>` is the table `pay_people`. `<changed>` selects the people in $1, or all for NULL.
 //!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. A
-//! block's *label* is the dimension values that its members share, such as `{Oslo,NULL}` for Oslo
-//! and any job. `<groups>` has each label's sum and histogram. A *bucket* is a rounded value. A
-//! block is *outdated* if a member's `bucket` differs from the published one, `released`. The
-//! members of a suppressed block are excluded for a *cooldown* of 30 days. Each *series*, such as a
-//! survey question, has separate statistics.
+//! `<groups>` has each label's sum and histogram. A block is *outdated* if a member's `bucket`
+//! differs from the published one, `released`.
 
 /// Locks the benchmark for a refresh, or returns no row if another session has locked it. Returns
 /// the number of dimensions, and whether: it has a `watch` and a refresh has filled its columns, `min_k`

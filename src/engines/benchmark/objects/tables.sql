@@ -1,8 +1,6 @@
 -- The tables of a benchmark. For a benchmark "pay", the placeholders become pay_benchmark,
--- pay_people and so on, and the type of person ids. A block is a fixed set of at least k people who
--- are published together, and its label is the dimension values that they share. A bucket is a
--- rounded value. An assignment to new blocks fails if the blocks would reveal their members'
--- values.
+-- pay_people and so on, and the type of person ids. The heading of ../mod.rs defines the terms. An
+-- assignment to new blocks fails if the blocks would reveal their members' values.
 
 CREATE TABLE <benchmark> (
     one boolean PRIMARY KEY DEFAULT true CHECK (one),

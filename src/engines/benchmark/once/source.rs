@@ -1,6 +1,5 @@
 //! Runs the source query of `benchmark_once()`, and keeps the answers of the people who consent.
-//! The column `subject` is the person's id. Each *series*, such as a survey question, has separate
-//! statistics.
+//! The column `subject` is the person's id.
 
 use super::partition::Respondent;
 use crate::engines::benchmark::arithmetic::labels::Label;

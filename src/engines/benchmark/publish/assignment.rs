@@ -1,9 +1,7 @@
 //! Assigns waiting people to new blocks, and records the assignments that fail.
 //!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. A
-//! block's *label* is the dimension values that its members share, such as `{Oslo,NULL}` for Oslo
-//! and any job. A *bucket* is a rounded value. An assignment *fails* if the blocks would reveal
-//! their members' values, for example because nearly all are equal.
+//! An assignment *fails* if the blocks would reveal their members' values, for example because
+//! nearly all are equal.
 
 use super::blocks::{Blocks, Series};
 use crate::engines::benchmark::arithmetic::distribution::{self, BucketedValue};

@@ -1,11 +1,7 @@
 //! Checks, renews and suppresses blocks during a refresh, and keeps the sums in `<name>_groups`
 //! equal to those of `<name>_blocks`.
 //!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. A
-//! block's *label* is the dimension values that its members share, such as `{Oslo,NULL}` for Oslo
-//! and any job. A *bucket* is a rounded value. The *usual answer* is the bucket that more than half
-//! of all people have. Each *series*, such as a survey question, has separate statistics. The
-//! *range* is the benchmark's optional `minimum` and `maximum`.
+//! The *usual answer* is the bucket that more than half of all people have.
 
 use super::drift;
 use crate::engines::benchmark::arithmetic::distribution::{self, BucketedValue};

@@ -2,8 +2,7 @@
 //! margin of error without reading people.
 //!
 //! A person's *drift* is the absolute difference between the current rounded value (`bucket`) and
-//! the published one (`released`). A *label* is the dimension values that the members of a block
-//! share, such as `{Oslo,NULL}` for Oslo and any job.
+//! the published one (`released`).
 
 use crate::engines::benchmark::objects::layout;
 use crate::engines::benchmark::objects::name::{BenchmarkName, fill_placeholder};

@@ -1,9 +1,5 @@
 //! Fills an empty benchmark, and forms the blocks of each combination. This is faster than the
 //! general refresh, because it writes each row of `<name>_people` once, with its block.
-//!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. A
-//! *combination* is a person's values in all dimensions, such as `{Oslo,nurse}`. A *bucket* is a
-//! rounded value. Each *series*, such as a survey question, has separate statistics.
 
 use super::assignment::{BLOCK_COLUMNS, BlockAssigner, Candidate, array, block_row};
 use super::blocks::Blocks;

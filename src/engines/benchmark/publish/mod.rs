@@ -1,5 +1,4 @@
-//! The steps of a refresh, which `calls::refresh` runs. A *block* is a fixed set of at least k people
-//! who are published and suppressed together.
+//! The steps of a refresh, which `calls::refresh` runs.
 //!
 //! [`renewal`] publishes changed values. [`waiting`] then forms new blocks, and [`assignment`]
 //! stores them. All steps share [`blocks`]. [`drift`] and [`excluded`] store what readers need for

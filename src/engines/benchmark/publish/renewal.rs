@@ -1,19 +1,14 @@
 //! Keeps published values near the current ones: renews outdated blocks, and suppresses some that
 //! cannot be renewed.
 //!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. A
-//! block's *label* is the dimension values that its members share, such as `{Oslo,NULL}` for Oslo
-//! and any job. A *bucket* is a rounded value. A block is *outdated* if a member's `bucket` in
-//! `<name>_people` differs from the published one, `released`. It is *unfit* if its sum would
-//! reveal values, because nearly all are equal or one or two dominate. [`Blocks::is_fit`] has the
-//! exceptions.
+//! A block is *outdated* if a member's `bucket` in `<name>_people` differs from the published one,
+//! `released`. It is *unfit* if its sum would reveal values, because nearly all are equal or one or
+//! two dominate. [`Blocks::is_fit`] has the exceptions.
 //!
 //! A *renewal* publishes a block's current values. It needs k changed members, since readers can
 //! subtract the old sum from the new one. Blocks last published over 30 days ago are *settled*, and
 //! those of one label can reach k *jointly*: with k = 5, two Oslo blocks with three and two changed
 //! salaries are renewed together. Each label is *due* for that review once a day.
-//!
-//! Each *series*, such as a survey question, has separate statistics.
 
 use super::blocks::{Blocks, Series, buckets, values};
 use crate::engines::benchmark::arithmetic::distribution::{self, BucketedValue};

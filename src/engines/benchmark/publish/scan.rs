@@ -4,10 +4,6 @@
 //! The first refresh of a benchmark without series usually fills it from this scan. A later full
 //! refresh compares the scan with `<name>_people`, and processes only the people who differ, if
 //! they are at most a quarter.
-//!
-//! A *combination* is a person's values in all dimensions, such as `{Oslo,nurse}`. Each *series*,
-//! such as a survey question, has separate statistics. The *range* is the benchmark's optional
-//! `minimum` and `maximum`.
 
 use super::blocks::{Blocks, Series};
 use crate::engines::benchmark::objects::name::{BYTES_PER_PERSON, fill_placeholder};

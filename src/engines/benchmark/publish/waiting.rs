@@ -1,12 +1,8 @@
 //! Assigns the *waiting* people, who have no block and are in no cooldown, to new blocks: first
 //! within their own combinations, then under the wider labels that [`crate::engines::benchmark::arithmetic::labels`] chooses.
 //!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. A
-//! *combination* is a person's values in all dimensions, such as `{Oslo,nurse}`. A block's *label*
-//! is the dimension values that its members share, such as `{Oslo,NULL}` for Oslo and any job. The
-//! label's *depth* is the number of values that are not NULL. The *monthly regrouping* computes the
-//! depth that each combination *deserves*: the greatest at which enough people share a label. Each
-//! *series*, such as a survey question, has separate statistics.
+//! A label's *depth* is the number of values that are not NULL. The *monthly regrouping* computes
+//! the depth that each combination *deserves*: the greatest at which enough people share a label.
 
 use super::assignment::{BlockAssigner, Candidate, array};
 use super::blocks::{Blocks, Series};

@@ -1,9 +1,8 @@
 //! `benchmark_coverage()` explains why a group, such as Oslo, has no statistics.
 //! `benchmark_shares()` returns the share of a group's people that its statistics include.
 //!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. The
-//! members of a suppressed block are excluded for a *cooldown* of 30 days. An assignment to new
-//! blocks *fails* if their values would be too equal, or one or two would dominate.
+//! An assignment to new blocks *fails* if their values would be too equal, or one or two would
+//! dominate.
 
 use super::read::{GroupStatistics, HiddenReason, PublishedBenchmark, as_reader};
 use super::sums::LabelTexts;

@@ -1,10 +1,7 @@
 //! Reads the published statistics. A reader needs SELECT on the benchmark's view; the tables are
 //! read as their owner.
 //!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. A
-//! block's *label* is the dimension values that its members share, such as `{Oslo,NULL}` for Oslo
-//! and any job. A *group* is a row of the view, which is shown only if its margin of error is small
-//! enough. Each *series*, such as a survey question, has separate statistics.
+//! A *group* is a row of the view, which is shown only if its margin of error is small enough.
 
 use super::brackets::{BracketRules, groups as groups_in_brackets};
 use super::group::JudgedGroup;

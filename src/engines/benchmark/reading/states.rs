@@ -1,5 +1,4 @@
-//! Counts the consenting people with a usable value by their state, for `benchmark_table()`. A
-//! *block* is a fixed set of at least k people who are published and suppressed together.
+//! Counts the consenting people with a usable value by their state, for `benchmark_table()`.
 
 use super::read::PublishedBenchmark;
 use crate::engines::benchmark::brackets::source::CountedPeople;

@@ -1,11 +1,9 @@
 //! Adds up the blocks of each group, and what they omit.
 //!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. A
-//! block's *label* is the dimension values that its members share, such as `{Oslo,NULL}` for Oslo
-//! and any job. `<name>_groups` has the sum of each label's blocks, and the number of people who
-//! have exactly these values as their *combination*. A *group* is a row of the view: Oslo adds up
-//! `{Oslo,NULL}`, `{Oslo,nurse}` and so on. A withdrawal in `<name>_withdrawn` can *hide* a block,
-//! which is then subtracted.
+//! `<name>_groups` has the sum of each label's blocks, and the number of people who have exactly
+//! these values as their combination. A *group* is a row of the view: Oslo adds up `{Oslo,NULL}`,
+//! `{Oslo,nurse}` and so on. A withdrawal in `<name>_withdrawn` can *hide* a block, which is then
+//! subtracted.
 
 use crate::engines::benchmark::arithmetic::margin::{self, Omissions};
 use crate::engines::benchmark::arithmetic::statistics::Histogram;

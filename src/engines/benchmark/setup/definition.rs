@@ -1,8 +1,5 @@
 //! Stores the definition of a benchmark as the one row of `<name>_benchmark`. It is also stored as
 //! that table's column defaults, which survive TRUNCATE and a schema-only dump.
-//!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. Each
-//! *series*, such as a survey question, has separate statistics.
 
 use super::series;
 use crate::engines::benchmark::arithmetic::statistics;

@@ -1,8 +1,5 @@
 //! Keeps a benchmark's promises while its definition changes, by a create call or by CREATE OR
 //! REPLACE VIEW: a withdrawal still counts, and the owner learns what happens to published values.
-//!
-//! A *block* is a fixed set of at least k people who are published and suppressed together. The
-//! members of a suppressed block are excluded for a *cooldown* of 30 days.
 
 use super::views;
 use crate::attachment::{stored_rules, table::Table};
