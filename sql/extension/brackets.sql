@@ -56,7 +56,7 @@ lower bound and the last `upper_bound` are NULL. `contributors` is rounded down,
 Errors:
 - 42501: The caller lacks SELECT on the benchmark's view.
 - 42P01: The benchmark does not exist, or the unqualified name refers to another tenant's benchmark in the side schema.
-- 55000: The benchmark publishes blocks, of which two bars could differ by one person.
+- 55000: The benchmark publishes blocks, of which two bars could differ by one person. Or the source query fails.
 
 Example:
 CREATE TABLE staff (id bigint PRIMARY KEY, salary integer, shares boolean);

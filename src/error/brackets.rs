@@ -49,8 +49,8 @@ errors! {
     mostly_too_wide(name: &str) ERRCODE_WARNING,
         "benchmark {name} hides most of its statistics, because its brackets are too wide for its values",
         "Drop the benchmark, and call benchmark_brackets() without edges, minimum and maximum. It then stays empty for 30 days. For integers below 6, use benchmark_table() instead.";
-    // Readers receive this warning, so it must not quote the error of the source.
-    failing_source(name: &str, source: &str) ERRCODE_WARNING,
-        "benchmark {name} publishes nothing, because its source query fails",
+    // Readers receive this error, so it must not quote the error of the source.
+    failing_source(name: &str, source: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "benchmark {name} cannot be read, because its source query fails",
         "As the owner, run SELECT * FROM {source} to see the error, and correct the data or the query.";
 }

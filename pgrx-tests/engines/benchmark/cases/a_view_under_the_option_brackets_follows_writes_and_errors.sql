@@ -14,14 +14,16 @@ SELECT test.equal(published(), 35, '39 people, rounded down');
 INSERT INTO consents VALUES (7);
 SELECT test.equal(published(), 40, 'brackets have no cooldown'), test.equal(count(*), 0, 'warnings') FROM warnings;
 
-\set said `psql -XAtqc "UPDATE profiles SET town = 'secret' WHERE id = 7" -c 'SELECT published()' 2>&1`
-SELECT test.equal(:'said'::text, '0', 'messages to the writer and the reader');
+\set said `psql -XAtqc "UPDATE profiles SET town = 'secret' WHERE id = 7" 2>&1`
+SELECT test.equal(:'said'::text, '', 'messages to the writer');
+\set said `psql -XAtqc 'SELECT published()' 2>&1`
+SELECT test.holds(:'said' ~ '^ERROR.*cannot be read until a refresh succeeds' AND :'said' !~ 'secret', :'said');
 SET client_min_messages = error;
 SELECT test.equal(community_core.refresh_benchmark('figures'), false);
 SELECT test.holds(bool_or(level = 'error') AND NOT bool_or(detail ~ 'secret')) FROM warnings;
 SELECT test.fails('SELECT publish()', '22P02');
 UPDATE profiles SET town = 121 WHERE id = 7;
-SELECT test.equal(published(), 0, 'published before the refresh');
+SELECT test.fails('SELECT published()', '55000', 'until a refresh succeeds');
 CALL community_core.maintain();
 SELECT test.equal(published(), 40), test.equal(count(*), 0, 'warnings') FROM warnings;
 

@@ -12,7 +12,11 @@ UPDATE profiles SET town = 121 WHERE id = 7;
 SELECT test.equal(publish(), '{"included": 40}');
 
 \set said `psql -XAtqc "UPDATE profiles SET town = 'secret' WHERE id = 7" 2>&1`
-SELECT test.equal(:'said'::text, '', 'messages to the writer'), test.equal(published(), 0, 'published while the view fails');
+SELECT test.equal(:'said'::text, '', 'messages to the writer');
+\set said `psql -XAtqc 'TABLE figures' 2>&1`
+SELECT test.holds(:'said' ~ '^ERROR.*cannot be read until a refresh succeeds' AND :'said' !~ 'secret', :'said');
+SELECT test.fails(format('SELECT community_core.%I(''figures'')', reader), '55000', 'until a refresh succeeds')
+FROM unnest('{benchmark_coverage,benchmark_shares,benchmark_accuracy}'::text[]) AS reader;
 SELECT test.equal(string_agg(concat_ws(' ', check_name, level, detail ~ 'its view raised an error$'), ', '), 'benchmark_source error t') FROM warnings;
 UPDATE users SET shares = false WHERE id = 1;
 \set said `psql -XAtqc "SELECT community_core.refresh_benchmark('figures')" 2>&1`
@@ -20,7 +24,7 @@ SELECT test.holds(:'said' ~ '^WARNING: +benchmark public.figures publishes nothi
 
 -- The corrected value differs from the published one, which starts no cooldown either.
 UPDATE profiles SET town = 140 WHERE id = 7;
-SELECT test.equal(published(), 0, 'published before the refresh');
+SELECT test.fails('SELECT published()', '55000', 'until a refresh succeeds');
 SELECT hint FROM warnings \gexec
 SELECT test.equal(published(), 35, 'only the block of the withdrawal is missing'), test.equal(count(*), 0, 'warnings') FROM warnings;
 
@@ -28,7 +32,7 @@ SELECT test.equal(published(), 35, 'only the block of the withdrawal is missing'
 UPDATE teams SET name = 'red' WHERE id = 1;
 SET client_min_messages = error;
 SELECT test.equal(community_core.refresh_benchmark('figures', full => true), false) FROM generate_series(1, 2);
-SELECT test.equal(published(), 0), test.equal(count(*), 1, 'rows that hide the benchmark') FROM figures_withdrawn;
+SELECT test.fails('SELECT published()', '55000'), test.equal(count(*), 1, 'rows that hide the benchmark') FROM figures_withdrawn;
 SELECT test.equal(level, 'error') FROM warnings;
 UPDATE teams SET name = id;
 SELECT test.equal(community_core.refresh_benchmark('figures'), true);

@@ -53,8 +53,11 @@ GRANT SELECT ON figures TO authenticated;
 SET session_replication_role = replica;
 UPDATE scores SET industry = 'secret' WHERE id = 1;
 RESET session_replication_role;
-\set failing `psql -qXAt -c "SET ROLE authenticated" -c "SELECT 'rows: ' || count(*) FROM figures" 2>&1`
-SELECT test.equal(:'sound', '3'), test.holds(:'failing' ~ 'source query fails.*rows: 0' AND :'failing' !~ 'secret', :'failing');
+\set failing `psql -qXAt -v VERBOSITY=verbose -c "SET ROLE authenticated" -c "SELECT count(*) FROM figures" 2>&1`
+SELECT test.equal(:'sound', '3'), test.holds(:'failing' ~ '^ERROR: +55000.*source query fails' AND :'failing' !~ 'secret', :'failing');
+SELECT test.fails(format('SELECT community_core.%I(''figures'')', reader), '55000', 'source query fails')
+FROM unnest('{benchmark_coverage,benchmark_shares,benchmark_histogram,benchmark_accuracy}'::text[]) AS reader;
+SELECT test.fails(format('SELECT community_core.benchmark_position_of(''figures'', %L)', id), '55000', 'source query fails') FROM scores WHERE industry = 'secret';
 SELECT test.equal(array_agg(level), '{error}') FROM problems;
 SELECT test.fails('SELECT * FROM public.figures_source', '22P02', 'secret');
 SET session_replication_role = replica;

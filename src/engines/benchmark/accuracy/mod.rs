@@ -12,6 +12,7 @@ use super::arithmetic::margin;
 use super::brackets;
 use super::objects::name::BenchmarkName;
 use super::objects::{layout, triggers};
+use super::over_view::failure;
 use super::reading::read::{self, HiddenReason, PublishedBenchmark};
 use crate::attachment::finding::{Finding, Severity};
 use crate::attachment::fix::Fix;
@@ -45,6 +46,7 @@ pub struct GroupAccuracy {
 pub fn compare(name: &BenchmarkName, basis: TruthSource) -> Vec<GroupAccuracy> {
     name.require_owner();
     PublishedBenchmark::open(name, |benchmark| {
+        failure::require_readable(name);
         let published = benchmark.statistics().into_iter();
         let published: BTreeMap<_, _> = published.map(|one| (one.label.clone(), one)).collect();
         // With brackets, a refresh stores no values.

@@ -3,7 +3,7 @@
 //! since the last refresh. So every write shows at once.
 //!
 //! A source is any query, and its errors can quote a person's value, as a failed cast does. So no
-//! message of the source reaches the reader, and a failing source publishes nothing.
+//! message of the source reaches the reader, who gets an error of ours instead.
 
 use super::edges::Edges;
 use super::stored;
@@ -11,9 +11,7 @@ use crate::engines::benchmark::arithmetic::statistics::Histogram;
 use crate::engines::benchmark::changes::queue;
 use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::objects::person_id::PersonId;
-use crate::engines::benchmark::over_view::failure;
-use crate::error::ErrorReport;
-use crate::error::brackets as errors;
+use crate::error::{self, ErrorReport, brackets as errors};
 use crate::pg::context::with_settings;
 use crate::pg::limited::MemoryGrowth;
 use crate::pg::query::{self, Record, Snapshot, snapshot};
@@ -76,12 +74,12 @@ impl SourceBrackets {
     }
 
     pub fn count(&self) -> Vec<CountedPeople> {
-        self.or_warn(|edges| self.read_counts(edges))
+        self.or_raise(|edges| self.read_counts(edges))
     }
 
     /// Returns a consenting person's latest value in each series, if it is within the range.
     pub fn values_of(&self, person: &PersonId) -> Vec<(Dimensions, f64)> {
-        self.or_warn(|edges| {
+        self.or_raise(|edges| {
             let people = std::slice::from_ref(person);
             let (statement, arguments) =
                 stored::after_latest(&self.name, edges, Some(people), OWN_VALUES);
@@ -89,7 +87,7 @@ impl SourceBrackets {
         })
     }
 
-    /// If the source cannot be read, returns the reason why the benchmark publishes nothing.
+    /// If the source cannot be read, returns the error that readers get.
     pub fn failure(&self) -> Option<ErrorReport> {
         self.quietly(|edges| self.read_counts(edges)).err()
     }
@@ -139,15 +137,8 @@ impl SourceBrackets {
         rows
     }
 
-    /// Turns a failure of `read` into a warning and an empty result.
-    fn or_warn<T>(&self, read: impl FnOnce(&Edges) -> Vec<T>) -> Vec<T> {
-        if failure::is_hidden(&self.name) {
-            return Vec::new();
-        }
-        self.quietly(read).unwrap_or_else(|failure| {
-            failure.report(PgLogLevel::WARNING);
-            Vec::new()
-        })
+    fn or_raise<T>(&self, read: impl FnOnce(&Edges) -> T) -> T {
+        self.quietly(read).unwrap_or_else(|failure| error::raise(failure))
     }
 
     fn quietly<T>(&self, read: impl FnOnce(&Edges) -> T) -> Result<T, ErrorReport> {

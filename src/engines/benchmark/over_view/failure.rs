@@ -1,13 +1,13 @@
 //! Keeps an error in a benchmark's view, such as a failed cast of one person's answer, from failing
 //! the application's writes. While the view cannot be read, nobody can tell who has withdrawn. So
-//! all statistics are hidden until a refresh succeeds, which starts no cooldown by itself.
+//! readers get an error until a refresh succeeds, which starts no cooldown by itself.
 //!
 //! The state is a row of `<name>_withdrawn` whose `subject` is NULL, which hides everything, and
 //! whose `kept` is NaN, which distinguishes it from the row of a TRUNCATE.
 
 use super::PersonView;
 use crate::engines::benchmark::objects::name::BenchmarkName;
-use crate::error::benchmark as errors;
+use crate::error::{self, benchmark as errors};
 use crate::pg::query;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgLogLevel;
@@ -29,6 +29,14 @@ pub fn is_hidden(name: &BenchmarkName) -> bool {
         &name.sql(&format!("SELECT EXISTS (SELECT {FAILURES})")),
         &[],
     )
+}
+
+/// Raises 55000 while the benchmark is hidden, because a program could not tell an empty result
+/// from a benchmark without groups.
+pub fn require_readable(name: &BenchmarkName) {
+    if is_hidden(name) {
+        error::raise(errors::hidden_by_failure(&name.view()));
+    }
 }
 
 /// Runs `refresh`, and returns whether it has succeeded. Over a view, a failure becomes a warning,

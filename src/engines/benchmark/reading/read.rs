@@ -13,6 +13,7 @@ use crate::engines::benchmark::brackets::{self, source::SourceBrackets};
 use crate::engines::benchmark::changes::{hidden, pending};
 use crate::engines::benchmark::objects::name::BenchmarkName;
 use crate::engines::benchmark::objects::{layout, options, triggers};
+use crate::engines::benchmark::over_view::failure;
 use crate::engines::benchmark::setup::{definition, series, unwatched};
 use crate::pg::catalog;
 use crate::pg::query::{self, Record};
@@ -249,7 +250,10 @@ pub fn as_permitted_reader<T>(
         return Vec::new();
     }
     brackets::unread::remove(name);
-    PublishedBenchmark::open(name, work)
+    PublishedBenchmark::open(name, |benchmark| {
+        failure::require_readable(name);
+        work(benchmark)
+    })
 }
 
 pub fn groups(name: &str) -> Vec<(JsonB, GroupStatistics)> {
