@@ -16,10 +16,15 @@ pub fn text_array(literal: &str) -> DatumWithOid<'static> {
 
 /// Casts a `float8` to `numeric` as SQL does, with 15 digits.
 pub fn numeric(number: f64) -> DatumWithOid<'static> {
-    // SAFETY: float8_numeric takes one float8, and returns a numeric.
+    // SAFETY: each function takes one argument of the type in its name, and returns a numeric.
     unsafe {
-        let cast =
-            pgrx::direct_function_call_as_datum(pg_sys::float8_numeric, &[number.into_datum()]);
+        // float8_numeric prints and parses the number, which is several times slower.
+        let cast = if number.fract() == 0.0 && number.abs() < 1e15 {
+            let integer = (number as i64).into_datum();
+            pgrx::direct_function_call_as_datum(pg_sys::int8_numeric, &[integer])
+        } else {
+            pgrx::direct_function_call_as_datum(pg_sys::float8_numeric, &[number.into_datum()])
+        };
         DatumWithOid::new(cast, pg_sys::NUMERICOID)
     }
 }

@@ -3,6 +3,7 @@
 
 use crate::engines::benchmark::arithmetic::margin::DEFAULT_MAX_ERROR;
 use crate::engines::benchmark::arithmetic::statistics::Histogram;
+use crate::engines::benchmark::objects::buckets;
 use crate::engines::benchmark::reading::read::PublishedBenchmark;
 use crate::error::ErrorReport;
 use crate::error::benchmark as errors;
@@ -20,9 +21,7 @@ WHERE rests_until <= (SELECT refreshed_at FROM <benchmark>)
   AND (block IS NULL OR NOT EXISTS (TABLE <withdrawn>))
 GROUP BY dimensions[<series>]";
 
-/// These count the people of each series by their rounded or their exact value.
-const ROUNDED: &str = "
-SELECT dimensions[<series>], bucket, sum(count)::bigint FROM (<present>) AS bin GROUP BY 1, 2";
+/// Counts the people of each series by their exact value.
 const EXACT: &str = "SELECT <series_name>::text, value, count(*) FROM <people> GROUP BY 1, 2";
 
 /// Returns a warning for each problem. The messages call the benchmark `shown`.
@@ -53,7 +52,7 @@ fn is_too_coarse(benchmark: &PublishedBenchmark) -> bool {
     // If the standard deviation of the rounded values exceeds two steps, the rounding is fine
     // enough. Read all people only otherwise.
     let exact = LazyCell::new(|| by_series(name.rows(EXACT, &[], read)));
-    let rounded = by_series(name.indexed_rows(ROUNDED, &[], read));
+    let rounded = buckets::by_series(name);
     rounded.iter().any(|(series, rounded)| {
         rounded.people() >= benchmark.rules.k
             && rounded.deviation() <= 2.0 * step(rounded)

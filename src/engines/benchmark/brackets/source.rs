@@ -138,7 +138,8 @@ impl SourceBrackets {
     }
 
     fn or_raise<T>(&self, read: impl FnOnce(&Edges) -> T) -> T {
-        self.quietly(read).unwrap_or_else(|failure| error::raise(failure))
+        self.quietly(read)
+            .unwrap_or_else(|failure| error::raise(failure))
     }
 
     fn quietly<T>(&self, read: impl FnOnce(&Edges) -> T) -> Result<T, ErrorReport> {

@@ -17,6 +17,7 @@ use crate::engines::benchmark::objects::person_id::PersonId;
 use crate::engines::benchmark::objects::statements as sql;
 use crate::engines::benchmark::over_view::{PersonView, failure};
 use crate::engines::benchmark::publish::blocks::{Blocks, Series};
+use crate::engines::benchmark::publish::drift::MemberDrift;
 use crate::engines::benchmark::publish::scan::SourceScan;
 use crate::engines::benchmark::publish::{
     checksum, drift, excluded, first_build, renewal, replaced_ids, waiting,
@@ -64,12 +65,23 @@ struct Reports {
 /// The people whom a refresh has read without finding one usable latest value.
 #[derive(Default)]
 struct Irregular {
-    /// They may have a latest value outside the range. `None` means that anybody may.
-    outside: Option<Vec<PersonId>>,
+    /// They may have a latest value outside the range.
+    outside: Vec<PersonId>,
     /// They have different values in several rows with their latest time, and are excluded.
     tied: Vec<PersonId>,
     /// Somebody has rows in several groups or repeats the latest value, and one of them counts.
     has_ambiguous: bool,
+}
+
+/// What [`sql::READ`] has returned, with a list for each of its words.
+#[derive(Default)]
+struct ReadPeople {
+    left: Vec<PersonId>,
+    members: Vec<MemberDrift>,
+    ambiguous: Vec<PersonId>,
+    tied: Vec<PersonId>,
+    were_ambiguous: Vec<PersonId>,
+    outside: Vec<PersonId>,
 }
 
 /// Refreshes the benchmark. Returns false, with a message, if another session is refreshing it, its
@@ -178,7 +190,7 @@ impl Refresh<'_> {
         blocks.execute(sql::UPDATE_DATES, &[]);
 
         let tied_before = Exclusions::of(name).map_or(0, |stored| stored.tied);
-        excluded::store(blocks, irregular.outside.as_deref(), &irregular.tied);
+        excluded::store(blocks, &irregular.outside, &irregular.tied);
         let tied = irregular.tied.len() as i64;
         self.report_ambiguous(irregular.has_ambiguous || tied > tied_before);
     }
@@ -280,7 +292,7 @@ impl Refresh<'_> {
         }
 
         let mut scan = SourceScan::read(&self.blocks);
-        let outside = Some(std::mem::take(&mut scan.outside));
+        let outside = std::mem::take(&mut scan.outside);
         let irregular = if has_people {
             self.apply(reports, scan.differing_people(&self.blocks).as_ref())
         } else if first_build::fill(&self.blocks, scan) {
@@ -295,41 +307,57 @@ impl Refresh<'_> {
         }
     }
 
+    /// Copies the values of `people` from the source to `<name>_people`. `None` means all people.
+    fn read(&self, people: Option<&Vec<PersonId>>) -> ReadPeople {
+        let id_type = self.blocks.id_type;
+        let Some(source_id) = self.name.source_id() else {
+            error::raise(error::benchmark::no_source(&self.name.view()));
+        };
+        let fitting = people.map(|all| all.iter().filter(|id| source_id.fits(id)));
+        let arguments = [id_type.array(people), id_type.array(fitting)];
+        let statement = fill_placeholder(sql::READ, "list", &source_id.list_type());
+        let statement = self.blocks.source_sql(&statement);
+
+        let mut read = ReadPeople::default();
+        let keep = |row: &Record| {
+            let list = match row.bytes(2) {
+                Some(b"left") => &mut read.left,
+                Some(b"ambiguous") => &mut read.ambiguous,
+                Some(b"tied") => &mut read.tied,
+                Some(b"was ambiguous") => &mut read.were_ambiguous,
+                Some(b"outside") => &mut read.outside,
+                _ => {
+                    return read.members.push(MemberDrift {
+                        block: row.value(3),
+                        before: row.value(4),
+                        after: row.value(5),
+                    });
+                }
+            };
+            list.extend(id_type.read(row));
+        };
+        self.name
+            .read_many(|| collect_rows(&statement, &arguments, keep));
+        read
+    }
+
     /// Reads the values of `people` from the source, and suppresses or renews their blocks. `None`
-    /// means all people, and requires [`drift::recount`] afterwards.
+    /// means all people. A full refresh must call [`drift::recount`] afterwards.
     fn apply(&self, reports: &Reports, people: Option<&Vec<PersonId>>) -> Irregular {
         let blocks = &self.blocks;
         let id_type = blocks.id_type;
         let is_full = reports.changed.is_none();
         let changed = || id_type.array(people);
 
-        let Some(source_id) = self.name.source_id() else {
-            error::raise(error::benchmark::no_source(&self.name.view()));
-        };
-        let fitting = people.map(|all| all.iter().filter(|id| source_id.fits(id)));
-        let arguments = [changed(), id_type.array(fitting)];
-        let statement = fill_placeholder(sql::READ, "list", &source_id.list_type());
-        let statement = self.name.sql(&anonymous::exclude(self.name, &statement));
-
-        let mut left = Vec::new();
-        let mut touched = Vec::new();
-        let mut ambiguous = Vec::new();
-        let mut tied = Vec::new();
-        let keep = |row: &Record| {
-            let list = match row.get(3) {
-                Some(true) => &mut tied,
-                Some(false) => &mut ambiguous,
-                None => &mut left,
-            };
-            list.extend(id_type.read(row));
-            touched.extend(row.get::<i32>(2));
-        };
         let never_published = replaced_ids::never_published(blocks);
-        drift::follow(self.name, people.map_or(&[], Vec::as_slice), || {
-            self.name
-                .read_many(|| collect_rows(&statement, &arguments, keep));
-        });
-        self.mark_ambiguous(reports.changed.as_ref(), &ambiguous);
+        let read = self.read(people);
+        if is_full {
+            self.mark_ambiguous(None, &read.ambiguous);
+        } else {
+            drift::follow(self.name, &read.members);
+            let affected = [&read.ambiguous[..], &read.were_ambiguous].concat();
+            self.mark_ambiguous(Some(&affected), &read.ambiguous);
+        }
 
         blocks.execute(sql::RESTORE_COOLDOWNS, &[changed()]);
         if self.is_everybody_in_cooldown {
@@ -338,13 +366,13 @@ impl Refresh<'_> {
         }
 
         let has_replaced_ids = replaced_ids::never_published(blocks) > never_published
-            && replaced_ids::are_most_gone(blocks, left.len());
+            && replaced_ids::are_most_gone(blocks, read.left.len());
 
         // To find the blocks that lost a member, it is usually enough to check the people who left
         // or changed group. After a TRUNCATE (`is_suspended`), a changed value counts as a loss
         // too.
         let checks_everybody = people.is_none() || reports.is_suspended;
-        let left = || id_type.array((!checks_everybody).then_some(&left));
+        let left = || id_type.array((!checks_everybody).then_some(&read.left));
         let mut broken = blocks.execute(sql::BROKEN, &[left(), reports.is_suspended.into()]);
         if is_full || self.is_k_raised {
             broken.extend(blocks.execute(sql::TOO_SMALL, &[blocks.k.into()]));
@@ -356,17 +384,18 @@ impl Refresh<'_> {
             replaced_ids::start_cooldown(blocks);
         }
 
-        if is_full {
-            touched = self
-                .name
-                .indexed_rows(sql::OUTDATED_BLOCKS, &[], |row| row.value(1));
-        }
+        let touched: Vec<i32> = if is_full {
+            self.name
+                .indexed_rows(sql::OUTDATED_BLOCKS, &[], |row| row.value(1))
+        } else {
+            read.members.iter().map(|member| member.block).collect()
+        };
         renewal::renew(blocks, touched.clone());
         renewal::suppress_undone(blocks, touched);
         Irregular {
-            outside: people.cloned(),
-            tied,
-            has_ambiguous: !ambiguous.is_empty(),
+            outside: read.outside,
+            tied: read.tied,
+            has_ambiguous: !read.ambiguous.is_empty(),
         }
     }
 }

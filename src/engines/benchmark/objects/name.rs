@@ -68,13 +68,6 @@ const EVERYBODY: &str = "'00000000-0000-0000-0000-000000000000'::uuid";
 /// True for the rows of `<name>_memory` that belong to one person. The three lowest keys are
 /// [`EVERYBODY`] and those of `cooldown::CooldownCause`.
 const IS_PERSONAL: &str = "person > '00000000-0000-0000-0000-000000000002'";
-/// Counts all people by their bucket at the last refresh, as rows to be summed. To read few people,
-/// it starts from the published histograms, adds the people without a block, and moves those whose
-/// bucket differs from the published one (`released`).
-const PRESENT: &str = "
-SELECT dimensions, bucket, count FROM <groups> CROSS JOIN unnest(buckets, counts) AS bin (bucket, count)
-UNION ALL SELECT dimensions, bucket, 1::bigint FROM <people> WHERE block IS NULL
-UNION ALL SELECT dimensions, unnest(ARRAY[bucket, released]), unnest(ARRAY[1, -1]) FROM <people> WHERE bucket <> released";
 
 /// The rows of `<name>_source`, which only requires a consenting row, without the people who also
 /// have a row with `enabled = false`.
@@ -220,7 +213,6 @@ impl BenchmarkName {
     /// Returns the SQL for a placeholder such as `<hash>`. It can contain further placeholders.
     fn expression(&self, word: &str) -> Option<&'static str> {
         Some(match word {
-            "present" => PRESENT,
             "changed" => "($1 IS NULL OR subject = ANY ($1))",
             "k" => K,
             "hash" => HASH,

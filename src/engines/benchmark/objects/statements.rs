@@ -36,41 +36,51 @@ UNION ALL SELECT NULL, block, false FROM hidden";
 /// Copies the latest value of the people $1 from the source to `<people>`, and updates the numbers
 /// of people in `<groups>`. A person who left the source, or is *tied* because several rows with
 /// the latest time have different values, gets the value NULL. $2 has those of $1 that
-/// fit the type of the source's ids. Returns these rows:
+/// fit the type of the source's ids. Only values within the range are copied.
 ///
-/// - `(person, NULL, NULL)` if the person left, or has other dimension values now;
-/// - `(NULL, block, NULL)` for each block with one of the people $1;
-/// - `(person, NULL, is_tied)` if the person is ambiguous: the source has them in several groups,
-///   or in several rows with the latest time.
+/// Returns rows of a person and one of these words:
 ///
-/// The INSERT excludes unchanged people, because ON CONFLICT would lock their rows even without
-/// updating them, and each lock writes a WAL record.
+/// - `left` if the person left, or has other dimension values now;
+/// - `member`, with the person's block and the drift before and after, unless $1 is NULL;
+/// - `ambiguous` if the source has the person in several groups, or in several rows with the latest
+///   time, and `tied` instead if those rows have different values;
+/// - `was ambiguous` if that was so at the last refresh;
+/// - `outside` if any of the person's rows is outside the range.
+///
+/// `paired` is a materialized FULL JOIN because the planner cannot choose a nested loop for that,
+/// however few rows it expects. The INSERT excludes unchanged people, because ON CONFLICT would lock
+/// their rows even without updating them, and each lock writes a WAL record.
 pub const READ: &str = "
 WITH chosen AS MATERIALIZED (
-    SELECT DISTINCT ON (<key>) <key>, value, bucket, dimensions COLLATE \"C\", <is_tied> AS is_tied,
-           min(dimensions COLLATE \"C\") OVER own <> max(dimensions COLLATE \"C\") OVER own
-           OR count(*) OVER own > 1 AND nth_value(observed_at, 2) OVER own IS NOT DISTINCT FROM observed_at AS is_ambiguous
+    SELECT DISTINCT ON (<key>, is_outside) <key>, <is_outside> AS is_outside, value, bucket, dimensions COLLATE \"C\",
+           min(value) OVER newest <> max(value) OVER newest AS is_tied,
+           count(*) OVER newest > 1 OR min(dimensions COLLATE \"C\") OVER own <> max(dimensions COLLATE \"C\") OVER own AS is_ambiguous
     FROM <consenting> AS source WHERE $1 IS NULL OR cardinality($1) > 0 AND subject = ANY ($2::<list>)
-    WINDOW own AS (PARTITION BY <key> ORDER BY <latest_first> ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING)
-    ORDER BY <key>, <latest_first>),
-latest AS NOT MATERIALIZED (SELECT * FROM chosen WHERE NOT is_tied),
-former AS MATERIALIZED (SELECT <key>, dimensions, value, bucket, block FROM <people> WHERE <changed>),
+    WINDOW own AS (PARTITION BY <key>, <is_outside> ORDER BY <latest_first> ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING),
+           newest AS (PARTITION BY <key>, <is_outside> ORDER BY observed_at DESC NULLS LAST)
+    ORDER BY <key>, is_outside, <latest_first>),
+paired AS MATERIALIZED (
+    SELECT <key>, latest.dimensions, latest.value, latest.bucket, block, released,
+           person.dimensions AS former_dimensions, person.bucket AS former_bucket, person.is_ambiguous AS was_ambiguous,
+           person.dimensions IS DISTINCT FROM latest.dimensions AS has_moved,
+           (person.value, person.bucket) IS DISTINCT FROM (latest.value, latest.bucket) AS has_other_value
+    FROM (SELECT * FROM <people> WHERE <changed>) AS person
+    FULL JOIN (SELECT * FROM chosen WHERE NOT is_tied AND NOT is_outside) AS latest USING (<key>)),
 counted AS (
     INSERT INTO <groups> AS old (dimensions, people)
-    SELECT dimensions, sum(change) FROM (
-        SELECT dimensions, 1 AS change FROM latest UNION ALL SELECT dimensions, -1 FROM former) AS part
-    GROUP BY dimensions HAVING sum(change) <> 0
+    SELECT combination, sum(change) FROM paired, LATERAL (VALUES (dimensions, 1), (former_dimensions, -1)) AS part (combination, change)
+    WHERE has_moved AND combination IS NOT NULL GROUP BY combination HAVING sum(change) <> 0
     ON CONFLICT (dimensions) DO UPDATE SET people = old.people + excluded.people),
-gone AS (
-    UPDATE <people> SET (value, bucket) = (NULL, NULL)
-    WHERE (<key>) IN (SELECT <key> FROM former EXCEPT SELECT <key> FROM latest)),
 stored AS (
     INSERT INTO <people> (<key>, dimensions, value, bucket)
-    SELECT <key>, dimensions, value, bucket FROM latest EXCEPT SELECT <key>, dimensions, value, bucket FROM former ORDER BY <key>
+    SELECT <key>, coalesce(dimensions, former_dimensions), value, bucket FROM paired WHERE has_moved OR has_other_value ORDER BY <key>
     ON CONFLICT (<key>) DO UPDATE SET (dimensions, value, bucket) = (excluded.dimensions, excluded.value, excluded.bucket))
-SELECT subject, NULL::integer, NULL::boolean FROM (SELECT subject, dimensions FROM former EXCEPT SELECT subject, dimensions FROM latest) AS moved
-UNION ALL SELECT NULL, block, NULL FROM former WHERE block IS NOT NULL GROUP BY block
-UNION ALL SELECT subject, NULL, bool_or(is_tied) FROM chosen WHERE is_ambiguous GROUP BY subject";
+SELECT subject, 'member', block, abs(former_bucket - released), abs(bucket - released) FROM paired WHERE $1 IS NOT NULL AND block IS NOT NULL
+UNION ALL SELECT subject, 'left', NULL, NULL, NULL FROM paired WHERE has_moved AND former_dimensions IS NOT NULL
+UNION ALL SELECT subject, CASE WHEN bool_or(is_tied) THEN 'tied' ELSE 'ambiguous' END, NULL, NULL, NULL
+          FROM chosen WHERE is_ambiguous AND NOT is_outside GROUP BY subject
+UNION ALL SELECT subject, 'was ambiguous', NULL, NULL, NULL FROM paired WHERE was_ambiguous
+UNION ALL SELECT subject, 'outside', NULL, NULL, NULL FROM chosen WHERE is_outside";
 
 /// Sets `is_ambiguous` for the people $2, who have several groups or several latest rows in the
 /// source, and clears it for the others in $1. Updates the benchmark's count of ambiguous people.
@@ -83,10 +93,11 @@ UPDATE <benchmark> SET ambiguous_people = cardinality($2) + CASE WHEN $1 IS NULL
 WHERE one";
 
 /// Restores the cooldown of people who left the source and have returned, from their hashes in
-/// `<memory>`. Otherwise withdrawing and consenting again would end a cooldown early.
+/// `<memory>`. Otherwise withdrawing and consenting again would end a cooldown early. Members of
+/// blocks are in no cooldown, and excluding them lets the planner use a partial index.
 pub const RESTORE_COOLDOWNS: &str = "
 UPDATE <people> AS person SET rests_until = memory.rests_until FROM <memory> AS memory
-WHERE <changed> AND memory.person = <hash> AND person.rests_until < memory.rests_until";
+WHERE <changed> AND block IS NULL AND memory.person = <hash> AND person.rests_until < memory.rests_until";
 
 /// Finds the blocks in which one of the people $1 has left the source, or no longer matches the
 /// label. If $2 is true, any value may have been deleted, so a changed bucket counts too.
@@ -102,16 +113,22 @@ pub const OUTDATED_BLOCKS: &str = "SELECT DISTINCT block FROM <people> WHERE buc
 /// Finds the blocks of fewer than $1 people. Reads all blocks.
 pub const TOO_SMALL: &str = "SELECT block FROM <blocks> WHERE cardinality(members) < $1";
 
-/// Adds the blocks $1 to the sums and histograms of their labels ($2 = 1), or subtracts them ($2 =
-/// -1). Sets the labels' `released_at` to NULL, so that [`UPDATE_DATES`] computes it again.
+/// Precedes [`PUBLISH`] to add the blocks $1 to their labels ($2 = 1), or to subtract them ($2 = -1).
+pub const MOVE: &str = "
+WITH moved AS (SELECT label, buckets, total, $2::integer AS sign FROM <blocks> WHERE block = ANY ($1))";
+
+/// Adds the rows of the WITH query `moved` to the sums and histograms of their labels, or subtracts
+/// those whose `sign` is -1. Sets the labels' `released_at` to NULL, so that [`UPDATE_DATES`]
+/// computes it again.
 pub const PUBLISH: &str = "
 INSERT INTO <groups> AS old (dimensions, buckets, counts, total, released_at)
-SELECT label, coalesce(histogram.buckets, '{}'), coalesce(counts, '{}'), $2 * total, NULL
-FROM (SELECT label, array_agg(block) AS blocks, sum(total) AS total FROM <blocks> WHERE block = ANY ($1) GROUP BY label) AS changed
+SELECT label, coalesce(histogram.buckets, '{}'), coalesce(counts, '{}'), total, NULL
+FROM (SELECT label, array_agg(bucket) AS buckets, array_agg(sign) AS signs, sum(sign * total) FILTER (WHERE place = 1) AS total
+      FROM moved, LATERAL (SELECT unnest(buckets), generate_subscripts(buckets, 1)) AS member (bucket, place) GROUP BY label) AS changed
 CROSS JOIN LATERAL (
     SELECT array_agg(bucket) AS buckets, array_agg(people) AS counts FROM (
         SELECT bucket, sum(people) AS people FROM (
-            SELECT unnest(buckets), $2::integer FROM <blocks> WHERE block = ANY (changed.blocks)
+            SELECT unnest(changed.buckets), unnest(signs)
             UNION ALL SELECT unnest(buckets), unnest(counts::integer[]) FROM <groups> WHERE dimensions = changed.label) AS part (bucket, people)
         GROUP BY bucket HAVING sum(people) > 0 ORDER BY bucket) AS bin) AS histogram
 ON CONFLICT (dimensions) DO UPDATE SET (buckets, counts, total, released_at)
@@ -135,16 +152,9 @@ gone AS (DELETE FROM <people> WHERE <changed> AND value IS NULL RETURNING <key>,
 INSERT INTO <memory> AS old SELECT <hash>, rests_until FROM gone WHERE rests_until > now()
 ON CONFLICT (person) DO UPDATE SET rests_until = greatest(old.rests_until, excluded.rests_until)";
 
-/// Finds each series' usual answer: the bucket that more than half of its people have, if any.
-pub const USUAL: &str = "
-SELECT series, bucket FROM (
-    SELECT dimensions[<series>] AS series, bucket, sum(count) AS people, sum(sum(count)) OVER (PARTITION BY dimensions[<series>]) AS everybody
-    FROM (<present>) AS bin GROUP BY 1, 2) AS answer
-WHERE 2 * people > everybody";
-
 /// Replaces the values that the blocks $1 publish by their members' current ones. A replaced bucket
 /// is appended to the member's `former`, which is cleared first if the block's values were last
-/// published more than 30 days ago.
+/// published more than 30 days ago. [`PUBLISH`] must follow in the same statement.
 pub const RENEW: &str = "
 WITH changed AS (
     UPDATE <people> AS person SET released = bucket,
@@ -152,10 +162,12 @@ WITH changed AS (
                       WHEN (SELECT released_at FROM <blocks> WHERE block = person.block) > now() - <cooldown> THEN former END
                  || CASE WHEN bucket <> released THEN ARRAY[released] END
     WHERE subject = ANY (ARRAY(SELECT unnest(members) FROM <blocks> WHERE block = ANY ($1)))
-      AND (bucket <> released OR former IS NOT NULL) AND block = ANY ($1))
-UPDATE <blocks> SET (buckets, total, released_at)
-    = (SELECT array_agg(bucket), sum(value)::numeric, now() FROM <people> WHERE subject = ANY (members) <in_series>)
-WHERE block = ANY ($1)";
+      AND (bucket <> released OR former IS NOT NULL) AND block = ANY ($1)),
+renewed AS (
+    UPDATE <blocks> SET (buckets, total, released_at)
+        = (SELECT array_agg(bucket), sum(value)::numeric, now() FROM <people> WHERE subject = ANY (members) <in_series>)
+    WHERE block = ANY ($1) RETURNING label, buckets, total, 1 AS sign),
+moved AS (TABLE renewed UNION ALL SELECT label, buckets, total, -1 FROM <blocks> WHERE block = ANY ($1))";
 
 /// Sets `deal_in`, the time until the next monthly regrouping: 30 days if this refresh did the
 /// scheduled one ($1), or else the remaining time. Must run before [`FINISH`] overwrites

@@ -6,10 +6,10 @@
 use super::drift;
 use crate::engines::benchmark::arithmetic::distribution::{self, BucketedValue};
 use crate::engines::benchmark::arithmetic::statistics::is_scale;
-use crate::engines::benchmark::objects::name::BenchmarkName;
+use crate::engines::benchmark::objects::name::{BenchmarkName, fill_placeholder};
 use crate::engines::benchmark::objects::person_id::IdType;
-use crate::engines::benchmark::objects::range;
 use crate::engines::benchmark::objects::statements as sql;
+use crate::engines::benchmark::objects::{anonymous, buckets, range};
 use crate::pg::query::Record;
 use pgrx::datum::DatumWithOid;
 use rustc_hash::FxHashMap;
@@ -66,8 +66,15 @@ impl Blocks<'_> {
     /// Always false if the option `unanimous` is `show`.
     pub fn are_too_equal(&self, series: &Series, values: &[BucketedValue]) -> bool {
         let find_usual = || {
-            let read = |row: &Record| (row.text(1), row.value(2));
-            FxHashMap::from_iter(self.name.indexed_rows(sql::USUAL, &[], read))
+            let mut usual = FxHashMap::default();
+            for (series, histogram) in buckets::by_series(self.name) {
+                let everybody = histogram.people();
+                let majority = histogram.bins().find(|(_, people)| 2 * people > everybody);
+                if let Some((bucket, _)) = majority {
+                    usual.insert(series, bucket);
+                }
+            }
+            usual
         };
         let is_rare = |bucket| self.usual.get_or_init(find_usual).get(series) != Some(&bucket);
         !self.shows_unanimous && distribution::shared_bucket(values).is_some_and(is_rare)
@@ -81,16 +88,15 @@ impl Blocks<'_> {
 
     pub fn renew(&self, blocks: Vec<i32>) {
         drift::subtract_blocks(self.name, &blocks);
-        self.publish(&blocks, -1);
-        self.change(sql::RENEW, &blocks);
-        self.publish(&blocks, 1);
+        self.change(&[sql::RENEW, sql::PUBLISH].concat(), &blocks);
     }
 
     /// Adds blocks to the sums of their labels, or subtracts them if `sign` is -1.
     pub fn publish(&self, blocks: &[i32], sign: i64) {
         if !blocks.is_empty() {
             let arguments = [blocks.to_vec().into(), sign.into()];
-            self.name.indexed_rows(sql::PUBLISH, &arguments, |_| ());
+            let statement = [sql::MOVE, sql::PUBLISH].concat();
+            self.name.indexed_rows(&statement, &arguments, |_| ());
         }
     }
 
@@ -100,6 +106,20 @@ impl Blocks<'_> {
             self.name
                 .indexed_rows(statement, &[blocks.to_vec().into()], |_| ());
         }
+    }
+
+    /// Fills the placeholders of a statement that reads `<consenting>`. Its rows then exclude
+    /// anonymous accounts, and include those outside the range, for which `<is_outside>` is true.
+    pub fn source_sql(&self, statement: &str) -> String {
+        let name = self.name;
+        let statement = anonymous::exclude(name, statement);
+        if self.step.is_none() {
+            return name.sql(&fill_placeholder(&statement, "is_outside", "false"));
+        }
+        range::with_any_value(
+            name,
+            &fill_placeholder(&statement, "is_outside", "is_outside"),
+        )
     }
 
     /// Runs a statement and returns the block numbers in its first column.

@@ -2,23 +2,27 @@
 //! reported. On most days it does not, and the daily full refresh then reads only the reported
 //! people again, instead of comparing all rows in memory.
 //!
-//! Both sides are reduced to a count and a sum of hashes, which needs no memory and no order, and
+//! Both sides are reduced to a sum of hashes, which needs no memory and no order, and
 //! can use parallel workers. Each hash covers a person's id, value and dimensions together, so two
 //! people who swap their values change the sum. The hashes have a new random key for each check.
 
 use super::blocks::Blocks;
 use crate::engines::benchmark::objects::name::{BenchmarkName, fill_placeholder};
-use crate::engines::benchmark::objects::person_id::{IdType, PersonId};
-use crate::engines::benchmark::objects::{anonymous, range};
+use crate::engines::benchmark::objects::person_id::{IdColumn, IdType, PersonId};
 use crate::pg::query;
 use std::hash::{BuildHasher, RandomState};
 
 /// Returns whether both sides agree without the people $1. Both must have one snapshot, and so be
-/// in one statement. They differ if anybody else has a value outside the range.
+/// in one statement. They differ if anybody else has a value outside the range. $3 has those of $1
+/// that fit the type of the source's ids.
+///
+/// Looking up the people $1 to subtract their hashes is cheaper than testing each row's id.
 const AGREES: &str = "
-SELECT sum(people) = 0 AND coalesce(sum(hashes), 0) = 0 FROM (
-    SELECT count(*), sum(<row_hash>) FROM <consenting> AS source WHERE <subject> <> ALL ($1)
-    UNION ALL SELECT -count(*), -sum(<row_hash>) FROM <people> WHERE <subject> <> ALL ($1)) AS side (people, hashes)";
+WITH found AS NOT MATERIALIZED (SELECT subject, <row_hash> AS hash FROM <consenting> AS source),
+     stored AS NOT MATERIALIZED (SELECT subject, <row_hash> AS hash FROM <people>)
+SELECT coalesce(sum(hashes), 0) = 0 FROM (
+    SELECT sum(hash) FROM found UNION ALL SELECT -sum(hash) FROM found WHERE subject = ANY ($3::<list>)
+    UNION ALL SELECT -sum(hash) FROM stored UNION ALL SELECT sum(hash) FROM stored WHERE subject = ANY ($1)) AS part (hashes)";
 
 /// Hashes a person's dimensions, id and value in that order, with each hash as the seed of the
 /// next. `hash_array_extended` ignores its seed if the array is empty or has only NULLs, so in a
@@ -46,25 +50,27 @@ pub fn confirm(blocks: &Blocks, reported: &[PersonId]) -> bool {
         return false;
     }
 
+    let Some(source_id) = name.source_id() else {
+        return false;
+    };
+
     // SQL's random() would shift the sequence from which `setseed()` reproduces the blocks.
     let key = RandomState::new().hash_one(()) as i64;
-    let arguments = [blocks.id_type.array(Some(reported)), key.into()];
-    query::is_true(&statement(blocks), &arguments)
+    let fitting = reported.iter().filter(|id| source_id.fits(id));
+    let arguments = [
+        blocks.id_type.array(Some(reported)),
+        key.into(),
+        blocks.id_type.array(Some(fitting)),
+    ];
+    query::is_true(&statement(blocks, source_id), &arguments)
 }
 
-fn statement(blocks: &Blocks) -> String {
-    // PostgreSQL hashes the array of `<> ALL` only if its type is that of `subject`. The hash of a
-    // `bigint` first folds it into 32 bits, so the seed must contain the whole id too.
-    let (subject, id_hash) = match blocks.id_type {
-        IdType::Integer => (
-            "subject::bigint",
-            "hashint8extended(subject, <seed> # subject)",
-        ),
-        IdType::Uuid => ("subject", "uuid_hash_extended(subject, <seed>)"),
-        IdType::Text => (
-            "subject COLLATE \"C\"",
-            "hashtextextended(subject COLLATE \"C\", <seed>)",
-        ),
+fn statement(blocks: &Blocks, source_id: IdColumn) -> String {
+    // The hash of a `bigint` first folds it into 32 bits, so the seed must contain the whole id too.
+    let id_hash = match blocks.id_type {
+        IdType::Integer => "hashint8extended(subject, <seed> # subject)",
+        IdType::Uuid => "uuid_hash_extended(subject, <seed>)",
+        IdType::Text => "hashtextextended(subject COLLATE \"C\", <seed>)",
     };
 
     let mut statement = AGREES.to_owned();
@@ -72,14 +78,9 @@ fn statement(blocks: &Blocks) -> String {
         ("row_hash", ROW_HASH),
         ("id_hash", id_hash),
         ("seed", SEED),
-        ("subject", subject),
+        ("list", &source_id.list_type()),
     ] {
         statement = fill_placeholder(&statement, placeholder, sql);
     }
-    let statement = anonymous::exclude(blocks.name, &statement);
-    if blocks.step.is_some() {
-        range::with_any_value(blocks.name, &statement)
-    } else {
-        blocks.name.sql(&statement)
-    }
+    blocks.source_sql(&statement)
 }

@@ -12,12 +12,12 @@ use crate::engines::benchmark::objects::person_id::PersonId;
 use crate::engines::benchmark::objects::{anonymous, layout, range};
 
 /// Queues those of the people $1 whose latest value is outside the range, and returns the JSON of
-/// `Exclusions::outside` for them and the tied people $2, or NULL if there are none. A NULL $1 means
-/// everybody. A person who is tied in one series can have a usable value in another.
+/// `Exclusions::outside` for them and the tied people $2, or NULL if there are none. A person who is
+/// tied in one series can have a usable value in another.
 const OUTSIDE: &str = "
 WITH latest AS (
     SELECT DISTINCT ON (<key>) <key>, dimensions COLLATE \"C\", is_outside
-    FROM <consenting> AS source WHERE $1 IS NULL OR subject = ANY ($1::<list>)
+    FROM <consenting> AS source WHERE subject = ANY ($1::<list>)
     ORDER BY <key>, observed_at DESC NULLS LAST, is_outside DESC, dimensions COLLATE \"C\"),
 queued AS (INSERT INTO <queue> SELECT DISTINCT subject FROM latest WHERE is_outside)
 SELECT jsonb_agg(counted ORDER BY dimensions) FROM (
@@ -31,8 +31,8 @@ FROM jsonb_build_object('outside', convert_from($1, 'UTF8')::jsonb, 'tied', $2) 
 WHERE exclusions IS DISTINCT FROM counted";
 
 /// Stores the column `exclusions`. `candidates` must include everybody whose latest value is
-/// outside the range, and `None` means all people. `<name>_people` must be up to date.
-pub fn store(blocks: &Blocks, candidates: Option<&[PersonId]>, tied: &[PersonId]) {
+/// outside the range. `<name>_people` must be up to date.
+pub fn store(blocks: &Blocks, candidates: &[PersonId], tied: &[PersonId]) {
     let name = blocks.name;
     let outside = count_unusable(blocks, candidates, tied);
     queue::insert(name.required("queue"), blocks.id_type, tied);
@@ -49,24 +49,19 @@ pub fn store(blocks: &Blocks, candidates: Option<&[PersonId]>, tied: &[PersonId]
     blocks.execute(STORE, &[outside.into(), (tied.len() as i64).into()]);
 }
 
-fn count_unusable(
-    blocks: &Blocks,
-    mut candidates: Option<&[PersonId]>,
-    tied: &[PersonId],
-) -> Option<String> {
+fn count_unusable(blocks: &Blocks, candidates: &[PersonId], tied: &[PersonId]) -> Option<String> {
     let name = blocks.name;
-    if blocks.step.is_none() {
-        // Without a range, nobody is outside it.
-        candidates = Some(&[]);
-    }
-    if tied.is_empty() && candidates.is_some_and(<[_]>::is_empty) {
+    if candidates.is_empty() && tied.is_empty() {
         return None;
     }
 
     let source_id = name.source_id()?;
-    let fitting = candidates.map(|all| all.iter().chain(tied).filter(|id| source_id.fits(id)));
+    let fitting = candidates
+        .iter()
+        .chain(tied)
+        .filter(|id| source_id.fits(id));
     let arguments = [
-        blocks.id_type.array(fitting),
+        blocks.id_type.array(Some(fitting)),
         blocks.id_type.array(Some(tied)),
     ];
     let statement = fill_placeholder(OUTSIDE, "list", &source_id.list_type());

@@ -9,7 +9,7 @@ use crate::engines::benchmark::setup::views;
 use crate::pg::direct::bulk_insert;
 use crate::pg::limited::in_scratch_memory;
 use crate::pg::query;
-use crate::pg::rows::typed_datum;
+use crate::pg::rows::{self, typed_datum};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 /// Limits the memory of the array in which values are passed to SQL for rounding.
@@ -17,12 +17,12 @@ const VALUES_PER_QUERY: usize = 10_000;
 
 /// Inserts a row for each combination in $1, with its number of people from $2. The arrays $5
 /// (buckets) and $6 (counts) contain all histograms one after another, and $3 and $4 have the first
-/// and last position of each.
+/// and last position of each. The blocks of a combination have the numbers from $7 to $8.
 const FIRST_GROUPS: &str = "
 INSERT INTO <groups>
 SELECT dimensions, people, $5[first:last], $6[first:last],
-       (SELECT coalesce(sum(total), 0) FROM <blocks> WHERE label = dimensions), now()
-FROM unnest($1, $2, $3, $4) AS one (literal, people, first, last),
+       (SELECT coalesce(sum(total), 0) FROM <blocks> WHERE block BETWEEN lowest AND highest), now()
+FROM unnest($1, $2, $3, $4, $7, $8) AS one (literal, people, first, last, lowest, highest),
      CAST(convert_from(literal, 'UTF8') AS text[]) AS dimensions";
 
 const PERSON_COLUMNS: &[&str; 6] = &[
@@ -137,6 +137,9 @@ fn insert_groups(blocks: &Blocks, combinations: &[CombinationPeople]) {
         slices.push((first, bins.len() as i32));
     }
 
+    let block_numbers = combinations
+        .iter()
+        .map(|(_, people)| people.iter().filter_map(|one| one.block));
     let arguments = [
         array(combinations, |(label, _)| label.clone().into_bytes()),
         array(combinations, |(_, people)| people.len() as i64),
@@ -144,6 +147,8 @@ fn insert_groups(blocks: &Blocks, combinations: &[CombinationPeople]) {
         array(&slices, |(_, last)| *last),
         array(&bins, |(bucket, _)| *bucket),
         array(&bins, |(_, people)| *people),
+        rows::array::of(block_numbers.clone().map(Iterator::min)),
+        rows::array::of(block_numbers.map(Iterator::max)),
     ];
     blocks.name.indexed_rows(FIRST_GROUPS, &arguments, |_| ());
 }

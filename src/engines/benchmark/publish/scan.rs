@@ -6,9 +6,8 @@
 //! they are at most a quarter.
 
 use super::blocks::{Blocks, Series};
-use crate::engines::benchmark::objects::name::{BYTES_PER_PERSON, fill_placeholder};
+use crate::engines::benchmark::objects::name::BYTES_PER_PERSON;
 use crate::engines::benchmark::objects::person_id::PersonId;
-use crate::engines::benchmark::objects::{anonymous, range};
 use crate::pg::context::with_settings;
 use crate::pg::limited::MemoryGrowth;
 use crate::pg::query::{self, Record};
@@ -61,13 +60,7 @@ pub struct SourceScan {
 impl SourceScan {
     pub fn read(blocks: &Blocks) -> SourceScan {
         let name = blocks.name;
-        let query = anonymous::exclude(name, FROM_SOURCE);
-        let query = match blocks.step {
-            Some(_) => {
-                range::with_any_value(name, &fill_placeholder(&query, "is_outside", "is_outside"))
-            }
-            None => name.sql(&fill_placeholder(&query, "is_outside", "NULL")),
-        };
+        let query = blocks.source_sql(FROM_SOURCE);
         let has_view = name.consent().is_some_and(|consent| consent.is_view());
         let settings: &[_] = if has_view { &[] } else { &[WITHOUT_ROW_COST] };
         name.read_many(|| with_settings(settings, || Self::of_query(blocks, &query)))
