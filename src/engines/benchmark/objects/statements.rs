@@ -36,7 +36,8 @@ UNION ALL SELECT NULL, block, false FROM hidden";
 /// Copies the latest value of the people $1 from the source to `<people>`, and updates the numbers
 /// of people in `<groups>`. A person who left the source, or is *tied* because several rows with
 /// the latest time have different values, gets the value NULL. $2 has those of $1 that
-/// fit the type of the source's ids. Only values within the range are copied.
+/// fit the type of the source's ids. Only values within the range are copied. Of several latest rows
+/// with one value, that with the lowest dimension values counts, as with `<latest_first>`.
 ///
 /// Returns rows of a person and one of these words:
 ///
@@ -52,13 +53,14 @@ UNION ALL SELECT NULL, block, false FROM hidden";
 /// their rows even without updating them, and each lock writes a WAL record.
 pub const READ: &str = "
 WITH chosen AS MATERIALIZED (
-    SELECT DISTINCT ON (<key>, is_outside) <key>, <is_outside> AS is_outside, value, bucket, dimensions COLLATE \"C\",
-           min(value) OVER newest <> max(value) OVER newest AS is_tied,
-           count(*) OVER newest > 1 OR min(dimensions COLLATE \"C\") OVER own <> max(dimensions COLLATE \"C\") OVER own AS is_ambiguous
-    FROM <consenting> AS source WHERE $1 IS NULL OR cardinality($1) > 0 AND subject = ANY ($2::<list>)
-    WINDOW own AS (PARTITION BY <key>, <is_outside> ORDER BY <latest_first> ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING),
-           newest AS (PARTITION BY <key>, <is_outside> ORDER BY observed_at DESC NULLS LAST)
-    ORDER BY <key>, is_outside, <latest_first>),
+    SELECT <key>, is_outside, max(value) FILTER (WHERE is_latest) AS value, max(bucket) FILTER (WHERE is_latest) AS bucket,
+           min(dimensions) FILTER (WHERE is_latest) AS dimensions,
+           min(value) FILTER (WHERE is_latest) <> max(value) FILTER (WHERE is_latest) AS is_tied,
+           count(*) FILTER (WHERE is_latest) > 1 OR min(dimensions) <> max(dimensions) AS is_ambiguous
+    FROM (SELECT <key>, <is_outside> AS is_outside, value, bucket, dimensions COLLATE \"C\",
+                 rank() OVER (PARTITION BY <key>, <is_outside> ORDER BY observed_at DESC NULLS LAST) = 1 AS is_latest
+          FROM <consenting> AS source WHERE $1 IS NULL OR cardinality($1) > 0 AND subject = ANY ($2::<list>)) AS ranked
+    GROUP BY <key>, is_outside),
 paired AS MATERIALIZED (
     SELECT <key>, latest.dimensions, latest.value, latest.bucket, block, released,
            person.dimensions AS former_dimensions, person.bucket AS former_bucket, person.is_ambiguous AS was_ambiguous,
