@@ -91,8 +91,7 @@ pub fn reset_without_hook(relation: Oid, options: &[OptionDefinition]) {
 }
 
 fn read(relation: Oid) -> BTreeMap<String, String> {
-    let mut triggers = trigger::on(&[relation]).into_iter();
-    let Some(found) = triggers.find(|trigger| trigger.function == FUNCTION) else {
+    let Some(found) = trigger::calling(relation, &[FUNCTION]).into_iter().next() else {
         return BTreeMap::new();
     };
     let table = Table::existing(relation).name.to_string();

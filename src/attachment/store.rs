@@ -112,7 +112,8 @@ pub fn on(engines: &[&'static Engine], tables: &[Oid]) -> Vec<Attachment> {
 
 /// Returns a table's attachments of feature `K`. For a partition, these include the copies.
 pub fn attachments<K: FeatureSpec>(table: Oid) -> Vec<Attachment> {
-    group(&[K::engine()], trigger::on(&[table])).0
+    let engine = K::engine();
+    group(&[engine], trigger::calling(table, engine.functions)).0
 }
 
 /// Returns the parsed argument of feature `K`, which must be one that a table has at most once.

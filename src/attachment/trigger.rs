@@ -9,7 +9,7 @@ use crate::pg::query;
 use pgrx::pg_sys::Oid;
 
 pub use crate::pg::catalog::triggers::{
-    Trigger, may_be_on, on, originals_on, tables, tables_calling, tables_whose,
+    Trigger, calling, may_be_on, on, originals_on, tables, tables_calling, tables_whose,
 };
 
 /// A trigger that a feature, such as a rollup, needs on its table.

@@ -95,6 +95,13 @@ pub fn keep<T>(write: FeatureWrite, work: impl FnOnce() -> T) -> T {
     result
 }
 
+/// Checks whether any session has drawn a value from the sequence since its creation or restart.
+pub fn was_used(sequence: Oid) -> bool {
+    let arguments = [sequence.into_datum()];
+    // SAFETY: the function takes a regclass, and returns a bigint or NULL.
+    unsafe { direct_function_call::<i64>(pg_sys::pg_sequence_last_value, &arguments).is_some() }
+}
+
 fn read() -> i64 {
     // SAFETY: `lastval` looks at no argument. It raises the first ERROR before it locks anything,
     // if the value is undefined or its sequence was dropped. It raises the second if the sequence

@@ -36,7 +36,7 @@ pub fn update_argument(child: Oid, spec: &Rollups) {
 /// Rollups created by early releases lack it.
 pub fn has_start_trigger(child: Oid) -> bool {
     let name = format!("{CHILD}_start");
-    let triggers = trigger::on(&[child]);
+    let triggers = trigger::calling(child, &[CHILD]);
     triggers
         .iter()
         .any(|one| one.name == name && one.is_enabled)

@@ -95,20 +95,13 @@ pub fn named(relation: Oid, name: &str) -> Option<Column> {
     all(relation).into_iter().find(|column| column.name == name)
 }
 
-/// `pg_index_indrelid_index`.
-const INDEXES: CatalogIndex = CatalogIndex {
-    catalog: 2610,
-    index: 2678,
-    column: 2,
-};
-
 /// Returns the numbers of the columns that the table's indexes store, possibly more than once. An
 /// index expression gives 0.
 pub fn indexed(table: Oid) -> Vec<i16> {
     let mut numbers = Vec::new();
     // SAFETY: a row of pg_index begins with the fields of this struct. The last of them holds
     // `indnatts` numbers.
-    INDEXES.scan(&[table], |row, _| unsafe {
+    super::indexes::BY_TABLE.scan(&[table], |row, _| unsafe {
         let index = fixed_columns::<pg_sys::FormData_pg_index>(row);
         let first = (&raw const (*index).indkey.values).cast::<i16>();
         numbers.extend(std::slice::from_raw_parts(

@@ -1,8 +1,16 @@
-//! Reads the planner's estimate of a table's size.
+//! Reads the size of a table, or the planner's estimate of it.
 
 use crate::pg::OpenRelation;
 use crate::pg::catalog::{self, lookup};
 use pgrx::pg_sys::{self, Oid};
+use pgrx::{IntoDatum, direct_function_call};
+
+/// Checks whether the table's file has a page, without reading rows.
+pub fn has_pages(table: Oid) -> bool {
+    let arguments = [table.into_datum(), "main".into_datum()];
+    // SAFETY: the function takes a regclass and a text. It returns NULL for a dropped table.
+    unsafe { direct_function_call::<i64>(pg_sys::pg_relation_size, &arguments) > Some(0) }
+}
 
 /// Returns the number of rows that the planner expects in a table and its partitions.
 pub fn rows(table: Oid) -> f64 {

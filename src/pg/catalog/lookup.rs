@@ -111,14 +111,23 @@ pub fn is_of_other_session(relation: Oid) -> bool {
 }
 
 pub fn owner(relation: Oid) -> Option<Oid> {
+    read_class(relation, |class| class.relowner)
+}
+
+/// Returns false only if the table has no partition or inheritance child.
+pub(super) fn may_have_children(table: Oid) -> bool {
+    read_class(table, |class| class.relhassubclass) != Some(false)
+}
+
+fn read_class<T>(relation: Oid, read: fn(&pg_sys::FormData_pg_class) -> T) -> Option<T> {
     // SAFETY: the cache returns a row of pg_class or NULL. The row is read before it is released.
     unsafe {
         let row =
             pg_sys::SearchSysCache1(pg_sys::SysCacheIdentifier::RELOID as i32, relation.into());
         row.as_ref()?;
-        let owner = (*fixed_columns::<pg_sys::FormData_pg_class>(row)).relowner;
+        let value = read(&*fixed_columns(row));
         pg_sys::ReleaseSysCache(row);
-        Some(owner)
+        Some(value)
     }
 }
 
@@ -131,9 +140,22 @@ pub fn column_number(relation: Oid, name: &str) -> Option<i16> {
 
 /// Returns `None` for a dropped column.
 pub fn column_name(relation: Oid, number: i16) -> Option<String> {
-    // SAFETY: returns a NUL-terminated string, or NULL for a missing column.
-    let name = unsafe { text(pg_sys::get_attname(relation, number, true)) };
-    name.filter(|name| column_number(relation, name).is_some())
+    let cache = pg_sys::SysCacheIdentifier::ATTNUM as i32;
+    // SAFETY: the cache returns a row of pg_attribute or NULL. The row is read before it is released.
+    unsafe {
+        let row = pg_sys::SearchSysCache2(cache, relation.into(), number.into());
+        row.as_ref()?;
+        let name = attribute_name(&*fixed_columns(row));
+        pg_sys::ReleaseSysCache(row);
+        name
+    }
+}
+
+/// Returns `None` for a dropped column and for a system column.
+pub(in crate::pg) fn attribute_name(column: &pg_sys::FormData_pg_attribute) -> Option<String> {
+    // SAFETY: a name is NUL-terminated.
+    let name = unsafe { text(column.attname.data.as_ptr()) };
+    name.filter(|_| column.attnum > 0 && !column.attisdropped)
 }
 
 /// Returns the names of those columns that still exist.

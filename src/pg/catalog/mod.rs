@@ -14,6 +14,7 @@ pub mod constraints;
 pub mod defaults;
 pub mod emptied_tables;
 pub mod estimate;
+pub mod indexes;
 pub mod invalidation;
 pub mod lookup;
 pub mod operators;

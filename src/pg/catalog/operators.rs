@@ -57,6 +57,16 @@ pub(in crate::pg) fn find(
 
 /// Returns the operator as SQL: `=` if it is in `pg_catalog`, or else `OPERATOR(public.=)`.
 fn operator(left: pg_sys::Oid, right: pg_sys::Oid, strategy: u32) -> Option<String> {
+    // Searching for a type's operator class is a large part of a connection's first write.
+    let integers = [pg_sys::INT2OID, pg_sys::INT4OID, pg_sys::INT8OID];
+    let common = [pg_sys::UUIDOID, pg_sys::TEXTOID, pg_sys::TIMESTAMPTZOID];
+    if strategy == pg_sys::BTEqualStrategyNumber
+        && (integers.contains(&left) && integers.contains(&right)
+            || left == right && common.contains(&left))
+    {
+        return Some("=".to_owned());
+    }
+
     let operator = find(left, right, strategy)?;
     // SAFETY: format_operator_parts returns a list of two strings, the schema and the operator.
     unsafe {

@@ -122,7 +122,7 @@ pub(in crate::pg) fn lock(table: Oid, own_triggers: &[&str]) -> Rc<Cached<Descri
         }
         let owner = catalog::owner(&relation);
         let column = |column: pg_sys::FormData_pg_attribute| {
-            let name = lookup::column_name(table, column.attnum);
+            let name = lookup::attribute_name(&column);
             (name.unwrap_or_default(), column.atttypid)
         };
         Described {

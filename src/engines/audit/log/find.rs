@@ -26,11 +26,7 @@ fn log_of(side: Oid) -> Option<Oid> {
 /// Returns a log's configuration, which is its triggers' JSON argument. If those triggers were
 /// dropped, reads the copy in a side table's trigger.
 pub fn argument_of(table: Oid) -> Option<String> {
-    let of = |table: Oid, functions: &[&str]| {
-        trigger::on(&[table])
-            .into_iter()
-            .find(|one| functions.contains(&one.function.as_str()))
-    };
+    let of = |table: Oid, functions: &[&str]| trigger::calling(table, functions).into_iter().next();
     let of_side = || {
         let name = RelationName::of(table)?;
         let named = catalog::find(&name.schema, &format!("{}_seal", name.relation));

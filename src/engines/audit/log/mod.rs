@@ -40,7 +40,7 @@ use crate::attachment::options as stored_options;
 use crate::attachment::table::Table;
 use crate::error;
 use crate::pg::catalog::constraints;
-use crate::pg::catalog::lookup::RelationName;
+use crate::pg::catalog::lookup::{self, RelationName};
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::trigger_cache::{Cacheable, Cached, TriggerCache};
 use crate::pg::catalog::{self, quote_ident, quote_qualified};
@@ -53,6 +53,7 @@ use crate::pg::utf8;
 use crate::text::template;
 use columns::HashEncoding;
 use hash::{Hash, typed};
+use insert_columns::InsertColumn;
 use personal::{ColumnBytes, ErasableColumns, PersonalColumn, Secret, ValueFormat};
 use pgrx::pg_sys::{Oid, REGCLASSOID, TEXTARRAYOID};
 use removal::pack;
@@ -102,8 +103,10 @@ pub struct Log {
     /// The columns that are overwritten in each new entry, such as `created_at`. Looked up on first
     /// use.
     stamps: OnceCell<Vec<(StoredColumn, Stamp)>>,
-    /// Whether the side tables' owner and dependency on the log were already checked for this
-    /// cached `Log`, so that later writes can skip [`Log::attach_side_tables`].
+    /// The result of [`insert_columns::fields`], which the triggers of all audited tables share.
+    fields: OnceCell<Vec<InsertColumn>>,
+    /// Whether the side tables are known to have the log's owner and to depend on the log, so that
+    /// a write can skip [`Log::attach_side_tables`].
     pub is_attached: Cell<bool>,
     /// Reads the new entries from the transition table of the log's AFTER INSERT trigger.
     pub inserted: Statement,
@@ -301,6 +304,10 @@ impl Log {
         let sides = found
             .each_ref()
             .map(|(_, side)| side.as_ref().map(|side| side.oid));
+        let is_attached = found.iter().all(|(_, side)| {
+            side.as_ref()
+                .is_some_and(|side| side.is_bound && lookup::owner(side.oid) == Some(owner))
+        });
         let [seal, head] = found.map(|(name, side)| {
             side.map_or_else(|| quote_qualified(&schema, name), |side| side.name)
         });
@@ -329,7 +336,8 @@ impl Log {
                 == Some("on"),
             settings,
             stamps: OnceCell::new(),
-            is_attached: Cell::new(false),
+            fields: OnceCell::new(),
+            is_attached: Cell::new(is_attached),
             inserted: Statement::new(String::new(), &[]),
             by_keys: Statement::new(String::new(), &[]),
             last_note: Statement::new(String::new(), &[]),
@@ -373,6 +381,12 @@ impl Log {
     pub fn tables(&self) -> Vec<Oid> {
         let sides = self.sides.into_iter().flatten();
         [self.table].into_iter().chain(sides).collect()
+    }
+
+    /// Describes the columns as of the first call. Code that alters the log must call
+    /// [`insert_columns::fields`] instead.
+    pub fn cached_fields(&self) -> &[InsertColumn] {
+        self.fields.get_or_init(|| insert_columns::fields(self))
     }
 
     pub fn has_exact_times(&self) -> bool {

@@ -10,7 +10,6 @@ use super::person_columns::PersonColumns;
 use super::row_inputs::RowInputs;
 use crate::attachment::argument;
 use crate::engines::audit::log::audited_tables;
-use crate::engines::audit::log::insert_columns;
 use crate::engines::audit::log::note::{NoteEvent, TableIdentity};
 use crate::engines::audit::log::personal::{ErasableColumns, ValueFormat};
 use crate::engines::audit::log::sealing::append::DirectEntry;
@@ -34,7 +33,7 @@ use crate::pg::transaction::subtransaction::{attempt, is_about_values};
 use crate::pg::{OpenRelation, claims, retention_write};
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::ffi::CStr;
 use std::mem::DropGuard;
 use std::ops::ControlFlow;
@@ -53,7 +52,8 @@ struct Recorder {
     owner: Oid,
     log: Oid,
     settings: Vec<(&'static CStr, &'static str)>,
-    insert: Statement,
+    /// The INSERT for several rows, which few connections need.
+    insert: OnceCell<Statement>,
     insert_one: Statement,
     direct: Option<DirectEntry>,
     inputs: RowInputs,
@@ -182,7 +182,9 @@ impl Recorder {
                         entry_sql
                             .insert_bulk(variant, (BULK_BYTES / largest).clamp(1, 10_000) as i64)
                     } else if is_ordinary {
-                        return connection.for_each(self.insert.sized(rows), &arguments, |_| ());
+                        let new = || Statement::like(&entry_sql.insert(variant), &arguments);
+                        let insert = self.insert.get_or_init(new).sized(rows);
+                        return connection.for_each(insert, &arguments, |_| ());
                     } else {
                         entry_sql.insert(variant)
                     };
@@ -261,7 +263,8 @@ impl Recorder {
         key_sequence::advance_unused(&log);
 
         let people = PersonColumns::of(table, &recording, &log);
-        let entry_sql = EntrySql::new(table, &recording, &people.owners, &log, operation);
+        let fields = log.cached_fields();
+        let entry_sql = EntrySql::new(table, &recording, &people.owners, &log, fields, operation);
         let inputs = RowInputs::new(table, entry_sql, &recording, log.table);
         let shared = arguments(None, false).map(|argument| argument.oid());
         let with_row = [&shared[..], &inputs.types].concat();
@@ -275,7 +278,7 @@ impl Recorder {
             owner: catalog::owner(table),
             log: log.table,
             settings: settings(table),
-            insert: Statement::new(inputs.entry_sql.insert(InsertVariant::default()), &shared),
+            insert: OnceCell::new(),
             insert_one: Statement::new(insert_one.clone(), &with_row),
             direct: DirectEntry::new(&log, insert_one, &with_row),
             has_non_uuid_actors: inputs.entry_sql.has_non_uuid_actors(),
@@ -335,15 +338,15 @@ fn erasable(recording: &Recording, people: &PersonColumns, log: &Log) -> Erasabl
         return erasable;
     }
 
-    for field in insert_columns::fields(log) {
+    for field in log.cached_fields() {
         let Some(source) = recording.mapping.get(&field.name) else {
             continue;
         };
         let is_value = source.is_image() || source.column().is_some();
         if source.is_key() {
-            erasable.record_keys.push(field.name);
+            erasable.record_keys.push(field.name.clone());
         } else if is_value && field.is_nullable && !log.spec.chain_by.contains(&field.name) {
-            erasable.record_values.push(field.name);
+            erasable.record_values.push(field.name.clone());
         }
     }
     erasable

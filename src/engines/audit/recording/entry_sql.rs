@@ -6,15 +6,13 @@
 //!
 //! ```sql
 //! INSERT INTO audit_log (table_name, record_id, actor_id, old_data)
-//! SELECT 'orders', o.id, $2, o."audit old"
-//! FROM changed_rows c, LATERAL (SELECT c.p1 AS id, c.p2 AS "audit old") o
+//! SELECT 'orders', c.p1, $2, c.p2 FROM changed_rows c
 //! ```
 //!
 //! A very large statement writes bulk entries instead, each with arrays of many rows' images.
 
 use super::images::{self, ImageColumn};
 use crate::engines::audit::log::Log;
-use crate::engines::audit::log::insert_columns;
 use crate::engines::audit::log::insert_columns::InsertColumn;
 use crate::engines::audit::log::note::TableIdentity;
 use crate::engines::audit::operation::Operation;
@@ -119,16 +117,16 @@ impl EntrySql {
         recording: &Recording,
         owners: &[String],
         log: &Log,
+        fields: &[InsertColumn],
         operation: Operation,
     ) -> EntrySql {
-        let mapped = |field: InsertColumn| {
+        let mapped = |field: &InsertColumn| {
             let source = recording.mapping.get(&field.name)?.clone();
             if matches!(source, Source::Default(_)) && field.has_default {
                 return None;
             }
-            Some((field, source))
+            Some((field.clone(), source))
         };
-        let fields = insert_columns::fields(log);
         let is_bulk_ids = |field: &&InsertColumn| {
             field.name == BULK_IDS
                 && field.base_type == pg_sys::TEXTARRAYOID
@@ -151,7 +149,7 @@ impl EntrySql {
                 .map(InsertColumn::of_elements),
             log: log.name(),
             chain_by: log.spec.chain_by.clone(),
-            fields: fields.into_iter().filter_map(mapped).collect(),
+            fields: fields.iter().filter_map(mapped).collect(),
             operation,
             table: identity,
             columns,
@@ -189,11 +187,12 @@ impl EntrySql {
             .fields
             .iter()
             .map(|(field, source)| self.value(field, source, variant));
-        format!(
-            "{} {}",
-            self.insert_values(values, None),
-            self.from(variant)
-        )
+        let (target, values) = self.target_and_values(values, None);
+        if variant.is_single_row {
+            format!("INSERT INTO {target} VALUES ({values})")
+        } else {
+            format!("INSERT INTO {target} SELECT {values} FROM {} c", ROWS.to_string_lossy())
+        }
     }
 
     /// Checks whether one entry may cover many rows. Rows that belong to people, or are audited
@@ -254,10 +253,12 @@ impl EntrySql {
             r#"array_agg("audit key") || array_agg("audit old key") FILTER (WHERE "audit old key" IS NOT NULL)"#
         });
 
-        format!( "{} FROM (SELECT {of_rows} row_number() OVER () / {portion} AS \"audit portion\" {}) rows
+        let (target, values) = self.target_and_values(values.into_iter(), bulk_ids);
+        format!(
+            "INSERT INTO {target} SELECT {values}
+             FROM (SELECT {of_rows} row_number() OVER () / {portion} AS \"audit portion\" FROM {} c) rows
              GROUP BY {groups} \"audit portion\"",
-            self.insert_values(values.into_iter(), bulk_ids),
-            self.from(variant),
+            ROWS.to_string_lossy(),
         )
     }
 
@@ -273,9 +274,9 @@ impl EntrySql {
     /// Returns the SQL expression that fills the log column `field` from `source`.
     fn value(&self, field: &InsertColumn, source: &Source, variant: InsertVariant) -> String {
         let row = if self.operation == Operation::Delete {
-            "o"
+            RowSide::Old
         } else {
-            "n"
+            RowSide::New
         };
         let is_update = self.operation == Operation::Update;
 
@@ -298,36 +299,46 @@ impl EntrySql {
             Source::Default(text) => quote_literal(text),
             _ if self.operation == Operation::Truncate => NULL.to_owned(),
             _ if source.is_image() => match side_of(source, self.operation) {
-                Some(side) => format!("{}.\"audit {source}\"", alias(side)),
+                Some(side) => self.input(&Input::Image(side, source.clone()), variant),
                 None => NULL.to_owned(),
             },
-            Source::Key => self.key(field, row),
+            Source::Key => self.key(field, row, variant),
             Source::OldKey if is_update && !variant.is_retention => {
                 format!(
                     "nullif(({})::text, ({})::text)",
-                    self.key(field, "o"),
-                    self.key(field, "n")
+                    self.key(field, RowSide::Old, variant),
+                    self.key(field, RowSide::New, variant)
                 )
             }
             // Copy no column of a row that a retention policy deletes, unless the log column is NOT
             // NULL or selects the entry's hash chain.
             _ if variant.is_retention
-                && row == "o"
+                && row == RowSide::Old
                 && field.is_nullable
                 && !self.chain_by.contains(&field.name) =>
             {
                 NULL.to_owned()
             }
-            Source::Row(name) => self.column(row, name, field).unwrap_or(NULL.to_owned()),
+            Source::Row(name) => self.column(row, name, field, variant).unwrap_or(NULL.to_owned()),
             _ => NULL.to_owned(),
         }
     }
 
-    /// Returns SQL for the audited column `name` of `row` (`o` or `n`). If the log column `into` is
-    /// nullable and has a smaller integer type, a value that would overflow it becomes NULL.
-    fn column(&self, row: &str, name: &str, into: &InsertColumn) -> Option<String> {
-        let column = self.columns.iter().find(|column| column.name == name)?;
-        let value = format!("{row}.{}", column.quoted);
+    /// Returns SQL for an input: a parameter such as `$6`, or a column such as `c.p1`.
+    fn input(&self, input: &Input, variant: InsertVariant) -> String {
+        match self.inputs.iter().position(|own| own == input) {
+            Some(place) if variant.is_single_row => format!("${}", ARGUMENTS + place + 1),
+            Some(place) => format!("c.p{}", place + 1),
+            None => NULL.to_owned(),
+        }
+    }
+
+    /// Returns SQL for the audited column `name` of `row`. If the log column `into` is nullable and
+    /// has a smaller integer type, a value that would overflow it becomes NULL.
+    fn column(&self, row: RowSide, name: &str, into: &InsertColumn, variant: InsertVariant) -> Option<String> {
+        let place = self.columns.iter().position(|column| column.name == name)?;
+        let column = &self.columns[place];
+        let value = self.input(&Input::Value(row, place), variant);
         if let Some(most) = into.greatest_number()
             && into.is_nullable
             && Some(most) < column.greatest_number
@@ -341,12 +352,12 @@ impl EntrySql {
     }
 
     /// Returns SQL for the primary key of a row. A key of several columns is a JSON array.
-    fn key(&self, field: &InsertColumn, row: &str) -> String {
+    fn key(&self, field: &InsertColumn, row: RowSide, variant: InsertVariant) -> String {
         let columns: Option<Vec<String>> = self
             .table
             .key
             .iter()
-            .map(|name| self.column(row, name, field))
+            .map(|name| self.column(row, name, field, variant))
             .collect();
         let key = match &columns.unwrap_or_default()[..] {
             [column] if field.is_json() => format!("to_jsonb({column})"),
@@ -373,43 +384,12 @@ impl EntrySql {
         }
     }
 
-    /// Returns the FROM clause for the changed rows, with the aliases `o` (old) and `n` (new).
-    fn from(&self, variant: InsertVariant) -> String {
-        let [old, new] = [RowSide::Old, RowSide::New].map(|side| {
-            let inputs = (1..).zip(&self.inputs).filter_map(|(number, input)| {
-                let name = match input {
-                    Input::Value(own, place) if *own == side => self.columns[*place].quoted.clone(),
-                    Input::Image(own, source) if *own == side => format!("\"audit {source}\""),
-                    _ => return None,
-                };
-                Some(if variant.is_single_row {
-                    format!("${} AS {name}", ARGUMENTS + number)
-                } else {
-                    format!("c.p{number} AS {name}")
-                })
-            });
-            format!(
-                "(SELECT {}) {}",
-                inputs.collect::<Vec<_>>().join(", "),
-                alias(side)
-            )
-        });
-
-        if variant.is_single_row {
-            format!("FROM {old}, {new}")
-        } else {
-            format!(
-                "FROM {} c, LATERAL {old}, LATERAL {new}",
-                ROWS.to_string_lossy()
-            )
-        }
-    }
-
-    fn insert_values(
+    /// Returns the log with the INSERT's column list, and the values cast to those columns' types.
+    fn target_and_values(
         &self,
         values: impl Iterator<Item = String>,
         bulk_ids: Option<&str>,
-    ) -> String {
+    ) -> (String, String) {
         let mut columns: Vec<_> = self
             .fields
             .iter()
@@ -429,19 +409,8 @@ impl EntrySql {
             columns.push(BULK_IDS.to_owned());
         }
 
-        format!(
-            "INSERT INTO {} ({}) SELECT {}",
-            self.log,
-            columns.join(", "),
-            values.collect::<Vec<_>>().join(", ")
-        )
-    }
-}
-
-fn alias(side: RowSide) -> &'static str {
-    match side {
-        RowSide::Old => "o",
-        RowSide::New => "n",
+        let target = format!("{} ({})", self.log, columns.join(", "));
+        (target, values.collect::<Vec<_>>().join(", "))
     }
 }
 

@@ -7,24 +7,11 @@
 
 use crate::engines::rollup::spec::{Rollup, RollupKind, Sort};
 use crate::pg::OpenRelation;
+use crate::pg::catalog::indexes::{self, IndexDefinition, IndexKey};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, qualified_name, quote_ident};
-use crate::pg::query;
 use crate::pg::trees::expression::Expression;
 use crate::pg::trees::indexed_value;
-use pgrx::pg_sys::Oid;
-use std::iter::zip;
-
-/// Returns for each valid index of table $1: its key expressions, their DESC and NULLS FIRST flags,
-/// its predicate, whether it uses only default B-tree operator classes, and its column numbers and
-/// collations.
-const INDEXES: &str = "
-SELECT ARRAY(SELECT pg_get_indexdef(indexrelid, place, false) FROM generate_series(1, indnkeyatts) AS place),
-       indoption::int2[], pg_get_expr(indpred, indrelid),
-       NOT EXISTS (SELECT FROM generate_series(0, indnkeyatts - 1) AS place
-                   WHERE NOT (SELECT opcdefault AND opcmethod = 403 FROM pg_opclass WHERE oid = indclass[place])),
-       indkey::int2[], indcollation::oid[]
-FROM pg_index WHERE indrelid = $1 AND indisvalid";
 
 struct Index {
     /// The index's columns, without those that the rollup's filter sets to a constant, and without
@@ -82,43 +69,37 @@ impl<'a> Indexes<'a> {
         };
 
         let of_child = catalog::columns::all(child.oid());
-        let keeps_collation = |(number, collation): (i16, Oid)| {
-            let column = of_child.iter().find(|column| column.number == number);
-            column.is_none_or(|column| column.collation == collation)
+        let sorts_plainly = |key: &IndexKey| {
+            let column = of_child.iter().find(|column| column.number == key.number);
+            key.has_default_order && column.is_none_or(|column| column.collation == key.collation)
         };
 
-        let indexes = query::rows(INDEXES, &[child.oid().into()], |row| {
-            let names = row.required::<Vec<String>>(1);
-            let options = row.required::<Vec<i16>>(2);
-            let predicate = row.value::<String>(3);
+        let if_usable = |IndexDefinition { keys, predicate }| {
             // A partial index must contain all rows that the rollup reads. That is certain if each
             // AND term of its predicate is in the filter, or is IS NOT NULL on a key column.
             let is_implied = conjuncts(&predicate).iter().all(|one| known.contains(one));
 
-            let width = names.len();
-            let columns = names.into_iter().zip(options).map(|(name, option)| Sort {
-                expression: name,
-                descending: option & 1 != 0,
-                nulls_first: option & 2 != 0,
+            let columns = keys.iter().map(|key| Sort {
+                expression: key.sql.clone(),
+                descending: key.descending,
+                nulls_first: key.nulls_first,
             });
             let mut columns: Vec<_> = columns.filter(|column| !is_fixed(column)).collect();
             let is_read = |column: &&Sort| read.contains(&column.expression);
             let skipped = columns.iter().take_while(is_read).count();
 
-            let mut collations = zip(row.required::<Vec<i16>>(5), row.required::<Vec<Oid>>(6));
-            let sorts_plainly = row.required(4) && collations.all(keeps_collation);
             let index = Index {
-                uses_filter: !predicate.is_empty() || columns.len() - skipped < width,
+                uses_filter: !predicate.is_empty() || columns.len() - skipped < keys.len(),
                 columns: columns.split_off(skipped),
-                is_certain: is_implied && skipped == 0 && sorts_plainly,
+                is_certain: is_implied && skipped == 0 && keys.iter().all(sorts_plainly),
             };
             (is_implied || text.contains(&predicate)).then_some(index)
-        });
+        };
 
         Indexes {
             rollup,
             child,
-            usable: indexes.into_iter().flatten().collect(),
+            usable: indexes::valid(child.oid()).into_iter().filter_map(if_usable).collect(),
         }
     }
 

@@ -105,7 +105,7 @@ pub fn parent_changed<'a>(
             .with_settings(SAFE_PATH)
             .run(|| ParentRollups::of(table))
     };
-    let plan = PLANS.with(|plans| plans.get(identity.oid, new_plan));
+    let plan = PLANS.with(|plans| plans.get(table.oid(), new_plan));
 
     let (old, new) = TriggerTuple::old_and_new(trigger);
     let mut new = new?;

@@ -11,7 +11,7 @@ use crate::engines::rollup::spec::Rollups;
 use crate::error;
 use crate::pg::OpenRelation;
 use crate::pg::catalog::trigger_cache::{Cacheable, Cached, TriggerCache};
-use crate::pg::catalog::{self, qualified_name};
+use crate::pg::catalog::{self, qualified_name, triggers};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::transaction::open_statements;
 use pgrx::pg_sys::Oid;
@@ -19,7 +19,9 @@ use pgrx::prelude::*;
 use std::rc::Rc;
 
 backend_state! {
-    static BY_TRIGGER: &'static TriggerCache<ChildPlan> = TriggerCache::leak();
+    static BY_TRIGGER: &'static TriggerCache<Rc<Cached<ChildPlan>>> = TriggerCache::leak();
+    /// Lets a table's triggers share a plan. One INSERT fires two of them.
+    static BY_ARGUMENT: &'static TriggerCache<ChildPlan> = TriggerCache::leak();
     static BY_CHILD: &'static TriggerCache<ChildPlan> = TriggerCache::leak();
 }
 
@@ -43,12 +45,23 @@ impl Cacheable for ChildPlan {
     }
 }
 
+impl Cacheable for Rc<Cached<ChildPlan>> {
+    fn depends_on(&self, table: Oid) -> bool {
+        self.tables.contains(&table)
+    }
+}
+
 /// Returns the plan for a trigger's transition tables. If the trigger is on a partition, they have
 /// that partition's column order.
 pub fn of_trigger(trigger: &PgTrigger) -> Rc<Cached<ChildPlan>> {
     let identity = catalog::trigger_identity(trigger);
-    let new = || ChildPlan::of_trigger(trigger, &identity.relation);
-    BY_TRIGGER.with(|plans| plans.get(identity.oid, new))
+    let shared = || {
+        let spec: Rollups = argument::of(trigger);
+        require_own(trigger, &qualified_name(&identity.relation));
+        let new = || ChildPlan::of_argument(&spec, &identity.relation);
+        BY_ARGUMENT.with(|plans| plans.get(triggers::first_with_same_call(trigger), new))
+    };
+    Rc::clone(&BY_TRIGGER.with(|plans| plans.get(identity.oid, shared)))
 }
 
 /// Returns the plan for rows that were buffered to be applied later. They have the column order of
@@ -76,14 +89,11 @@ fn require_own(trigger: &PgTrigger, table: &str) {
 }
 
 impl ChildPlan {
-    fn of_trigger(trigger: &PgTrigger, table: &OpenRelation) -> ChildPlan {
-        let spec: Rollups = argument::of(trigger);
-        require_own(trigger, &qualified_name(table));
-
+    fn of_argument(spec: &Rollups, table: &OpenRelation) -> ChildPlan {
         let mut plan = match spec.partition_of.as_deref().map(find_table) {
-            None => ChildPlan::of(&spec, table),
+            None => ChildPlan::of(spec, table),
             Some(Some(root)) if is_partition(table.oid(), root) => {
-                ChildPlan::resolve(catalog::owner(table), &spec, &catalog::open(root))
+                ChildPlan::resolve(catalog::owner(table), spec, &catalog::open(root))
             }
             // The table has been detached from its partitioned table. Its rows no longer count, so
             // it gets a plan without rollups.

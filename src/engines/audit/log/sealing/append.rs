@@ -89,8 +89,8 @@ impl DirectEntry {
     /// `audit_append` is missing or disabled. The caller must then use an ordinary INSERT.
     pub fn new(log: &Log, sql: String, parameters: &[Oid]) -> Option<DirectEntry> {
         const TRIGGERS: &[&str] = &["audit_append", "audit_time"];
-        let seals = |one: &trigger::Trigger| one.function == "audit_append" && one.is_enabled;
-        (log.direct.is_some() && trigger::on(&[log.table]).iter().any(seals)).then(|| DirectEntry {
+        let sealing = trigger::calling(log.table, &["audit_append"]);
+        (log.direct.is_some() && sealing.iter().any(|one| one.is_enabled)).then(|| DirectEntry {
             log: log.table,
             insert: DirectInsert::new(log.table, TRIGGERS, sql, parameters),
         })

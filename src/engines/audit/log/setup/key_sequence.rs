@@ -2,15 +2,11 @@
 //! copies rows but not sequences, so a promoted replica would otherwise generate duplicate keys.
 
 use crate::engines::audit::log::Log;
-use crate::pg::catalog::{lookup, scan};
+use crate::pg::catalog::{estimate, lookup, scan};
+use crate::pg::last_value;
 use crate::pg::query::{self, Snapshot};
 use crate::pg::transaction::advisory_lock::{self, LockTarget};
 use pgrx::pg_sys::{self, Oid};
-
-/// Checks, without reading rows, whether the sequence $2 may be behind: log $1 has at least one
-/// page. If $3 is true, the sequence must also never have been used.
-const MAY_LAG: &str =
-    "SELECT pg_relation_size($1) > 0 AND (NOT $3 OR pg_sequence_last_value($2) IS NULL)";
 
 const ADVANCE: &str = "
 SELECT setval($1, last) FROM (SELECT max(<key>)::int8 FROM ONLY <log> l) AS keys (last), pg_sequence s
@@ -37,10 +33,7 @@ fn advance_if(log: &Log, is_unused: bool) {
         .into_iter()
         .flat_map(|key| scan::owned_sequences(log.table, key));
     let may_lag = |sequence: &Oid| {
-        query::is_true(
-            MAY_LAG,
-            &[log.table.into(), (*sequence).into(), is_unused.into()],
-        )
+        estimate::has_pages(log.table) && !(is_unused && last_value::was_used(*sequence))
     };
 
     log.owner_switch().run(|| {
