@@ -176,13 +176,18 @@ impl ChoiceStatements {
             .map(|name| catalog::column(choices, name))
             .collect();
 
+        let match_columns = choice
+            .match_key()
+            .map(|name| lookup::column_number(matches?, name))
+            .collect();
+
         ChoiceStatements {
             tables,
             matches,
             owner: catalog::owner(choices),
             reads,
             truncate: format!("DELETE FROM {} WHERE true", names.state),
-            single: SingleChoice::new(read_columns, found.map(|side| side.oid), &names),
+            single: SingleChoice::new(read_columns, found.map(|side| side.oid), match_columns, &names),
             can_match: Cell::new(false),
             insert: of_change(choice_sql::upsert, &said),
             update: of_change(choice_sql::upsert, &changes),

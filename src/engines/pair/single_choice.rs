@@ -10,6 +10,7 @@ use super::setup::writing_matches;
 use crate::pg::catalog::{Column, columns, lookup};
 use crate::pg::context::with_settings;
 use crate::pg::direct::flag_upsert::{self, PairFlag};
+use crate::pg::direct::key_probe;
 use crate::pg::query::{self, Connection, Statement};
 use crate::pg::role_switch::SAFE_PATH;
 use crate::pg::rows::column_order::ColumnOrder;
@@ -25,6 +26,9 @@ pub struct SingleChoice {
     /// The side table, if its key has the same built-in types as the choices. Only then can it be
     /// written without an executor, because no cast is needed.
     direct: Option<Oid>,
+    /// The numbers of the matches table's columns for the scope and the two ids. `None` if one is
+    /// missing.
+    match_columns: Option<Vec<i16>>,
     of_lower: Chooser,
     of_higher: Chooser,
 }
@@ -43,6 +47,7 @@ impl SingleChoice {
     pub fn new(
         columns: Vec<Column>,
         side_id: Option<Oid>,
+        match_columns: Option<Vec<i16>>,
         names: &ChoiceNames,
     ) -> Option<SingleChoice> {
         let side = &names.state;
@@ -79,6 +84,7 @@ impl SingleChoice {
             direct: side_id.filter(|side| needs_no_cast(&columns[..types.len()], *side)),
             of_lower: statements([1, 2], "low_yes", "high_yes"),
             of_higher: statements([2, 1], "high_yes", "low_yes"),
+            match_columns,
             columns,
         })
     }
@@ -86,7 +92,10 @@ impl SingleChoice {
     /// Returns `None` if the row's key or choice is NULL, if the chooser is the target, or if the
     /// pair has a match without two valid yeses. The caller then runs the general statements.
     pub fn apply(&self, row: &RowSet, matches: Option<Oid>) -> Option<()> {
-        with_settings(SAFE_PATH, || {
+        // Skip setting a safe search path if the side table can be written without an executor. The
+        // key then has only built-in types, whose operators look up no names.
+        let settings = if self.direct.is_some() { &[] } else { SAFE_PATH };
+        with_settings(settings, || {
             row.with_first_row(&self.columns, |values| self.apply_values(values, matches))
         })
     }
@@ -113,6 +122,13 @@ impl SingleChoice {
         let mut other_flag = self
             .direct
             .and_then(|side| flag_upsert::set_flag(side, &pair, flag));
+        // `set_flag` succeeds only under READ COMMITTED, which `is_absent` needs too.
+        if other_flag == Some(false)
+            && let (Some(matches), Some(columns)) = (matches, &self.match_columns)
+            && key_probe::is_absent(matches, columns, &pair)
+        {
+            return Some(());
+        }
 
         let finish_in_sql = |connection: &Connection| {
             if other_flag.is_none() {
@@ -126,7 +142,7 @@ impl SingleChoice {
             });
             Some(())
         };
-        query::connect(finish_in_sql)
+        with_settings(SAFE_PATH, || query::connect(finish_in_sql))
     }
 }
 
