@@ -18,8 +18,8 @@ $$;
 COMMENT ON FUNCTION create_canonical_pair(regclass, text, text) IS
 $$Stores each pair of a table in one order: a trigger turns (b, a) into (a, b), and a CHECK enforces a < b.
 
-It changes no existing row. It warns about a missing unique key, and about a column whose name may refer to one side of
-the pair. It ignores the names of the columns in the table's option `accepted`, which can be set before this call.
+It changes no existing row. It warns about a missing unique key. It ignores the names of the columns in the table's
+option `accepted`, which can be set before this call.
 
 It sets both columns NOT NULL, unless the column's
 foreign key is ON DELETE SET NULL or SET DEFAULT, or is deferrable without an action. If existing rows cause an error, its
@@ -37,7 +37,7 @@ Errors:
 - 42703: A column does not exist.
 - 42804: The columns have different types.
 - 42883: The type is not sortable.
-- 42P16: The table has a column for each side, such as `user1_note` and `user2_note`, or the ids reference different tables.
+- 42P16: The table has a column for one side, such as `user1_note` beside `user1_id`, or the ids reference different tables.
   Or the ids have roles such as `blocker_id` or `from_id`, and no valid CHECK orders them.
 - 55000: An existing row has the larger id first, or an inheritance child is no canonical pair.
 

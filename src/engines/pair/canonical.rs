@@ -42,9 +42,6 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
             }
             existing_rows::inspect(&table, pair);
         }
-        if call.is_first() {
-            sides::warn_of_one_side(&table, pair);
-        }
         store::write(table.oid, pair);
 
         let required = [&pair.low, &pair.high]

@@ -187,7 +187,12 @@ impl ChoiceStatements {
             owner: catalog::owner(choices),
             reads,
             truncate: format!("DELETE FROM {} WHERE true", names.state),
-            single: SingleChoice::new(read_columns, found.map(|side| side.oid), match_columns, &names),
+            single: SingleChoice::new(
+                read_columns,
+                found.map(|side| side.oid),
+                match_columns,
+                &names,
+            ),
             can_match: Cell::new(false),
             insert: of_change(choice_sql::upsert, &said),
             update: of_change(choice_sql::upsert, &changes),

@@ -9,9 +9,8 @@ use crate::error::{self, pair as errors};
 use crate::pg::catalog::{columns, ident_list, lookup, quote_ident, quote_literal, triggers};
 use crate::text::secret;
 use crate::text::words::{ACTIONS, DIRECTIONS};
-use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 pub const TRIGGER: &str = "zz_canonicalize_pair";
 
@@ -44,8 +43,8 @@ fn accepted(table: Oid) -> Vec<String> {
     options::stored(table, ACCEPTED.name).map_or_else(Vec::new, |list| split(&list).collect())
 }
 
-/// Returns the statement for a hint that adds two columns to the option.
-pub fn call_to_accept(table: &Table, columns: [&String; 2]) -> String {
+/// Returns the statement for a hint that adds columns to the option.
+pub fn call_to_accept(table: &Table, columns: &[String]) -> String {
     let list = quote_literal(&ident_list(accepted(table.oid).iter().chain(columns)));
     format!(
         "SELECT community_core.set_option({}, 'accepted', {list})",
@@ -64,7 +63,7 @@ pub fn refuse_roles(table: &Table, pair: &CanonicalPair) {
         && !accepted(table.oid).iter().any(|name| ids.contains(&name))
     {
         let [low, high] = ids.map(|name| quote_ident(name));
-        let call = call_to_accept(table, ids);
+        let call = call_to_accept(table, &ids.map(String::clone));
         error::raise(errors::directed_ids(
             &table.name.to_string(),
             &low,
@@ -74,34 +73,23 @@ pub fn refuse_roles(table: &Table, pair: &CanonicalPair) {
     }
 }
 
-/// Warns of a column without a twin, such as `friend_since`, whose name may or may not refer to one
-/// of the two people.
-pub fn warn_of_one_side(table: &Table, pair: &CanonicalPair) {
-    let mut sided = other_columns(table, pair);
-    sided.retain(|column| !marks(column, pair).is_empty());
-    if !sided.is_empty() {
-        errors::columns_of_one_side(&table.name.to_string(), &ident_list(&sided))
-            .report(PgLogLevel::WARNING);
-    }
-}
-
-/// Returns two of `columns` whose names differ only in the side, such as `user1_note` and
-/// `user2_note`. Beside `user_id` and `friend_id`, `note` and `friend_note` are twins too.
-pub fn twins<'a>(columns: &'a [String], pair: &CanonicalPair) -> Option<[&'a String; 2]> {
-    let of_ids = &words_and_numbers(&pair.low) | &words_and_numbers(&pair.high);
-    let names = columns
-        .iter()
-        .filter(|name| !name.eq_ignore_ascii_case("id"));
-    let mut earlier = BTreeMap::new();
-    for name in names {
-        let stem = &words_and_numbers(name) - &of_ids;
-        if let Some(other) = earlier.insert(stem, name)
-            && marks(other, pair) != marks(name, pair)
-        {
-            return Some([other, name]);
-        }
-    }
-    None
+/// Returns the columns that are named after one of the two ids, such as `user1_note`, and are neither
+/// generated nor accepted. A swap of the ids would give their values to the other person.
+pub fn columns_of_one_side(table: &Table, pair: &CanonicalPair) -> Vec<String> {
+    let accepted = accepted(table.oid);
+    let is_of_one_side = |name: &String| {
+        let marks = marks(name, pair);
+        // `friend_since` beside `user_id` and `friend_id` dates the whole friendship.
+        let is_start = marks.iter().any(|mark| *name == format!("{mark}_since"));
+        !marks.is_empty()
+            && !is_start
+            && ![&pair.low, &pair.high].contains(&name)
+            && !accepted.contains(name)
+    };
+    let stored = columns::all(table.oid)
+        .into_iter()
+        .filter(|one| one.generated.is_none());
+    stored.map(|one| one.name).filter(is_of_one_side).collect()
 }
 
 /// Returns the parts of the column's name that tell the pair's two ids apart.
@@ -109,16 +97,6 @@ fn marks(column: &str, pair: &CanonicalPair) -> BTreeSet<String> {
     let mut marks = &words_and_numbers(&pair.low) ^ &words_and_numbers(&pair.high);
     marks.remove("id");
     &marks & &words_and_numbers(column)
-}
-
-/// Returns the columns that a swap leaves unchanged: all except the two ids and generated columns.
-/// Omits the accepted ones.
-pub fn other_columns(table: &Table, pair: &CanonicalPair) -> Vec<String> {
-    let mut all = columns::all(table.oid);
-    all.retain(|one| one.generated.is_none() && one.name != pair.low && one.name != pair.high);
-    let accepted = accepted(table.oid);
-    let names = all.into_iter().map(|column| column.name);
-    names.filter(|name| !accepted.contains(name)).collect()
 }
 
 fn words_and_numbers(name: &str) -> BTreeSet<String> {

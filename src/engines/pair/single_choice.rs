@@ -94,7 +94,11 @@ impl SingleChoice {
     pub fn apply(&self, row: &RowSet, matches: Option<Oid>) -> Option<()> {
         // Skip setting a safe search path if the side table can be written without an executor. The
         // key then has only built-in types, whose operators look up no names.
-        let settings = if self.direct.is_some() { &[] } else { SAFE_PATH };
+        let settings = if self.direct.is_some() {
+            &[]
+        } else {
+            SAFE_PATH
+        };
         with_settings(settings, || {
             row.with_first_row(&self.columns, |values| self.apply_values(values, matches))
         })

@@ -37,7 +37,9 @@ pub fn valid(table: Oid) -> Vec<IndexDefinition> {
     let mut all = Vec::new();
     with_settings(&[SAFE_SEARCH_PATH], || {
         // SAFETY: the scan passes rows of pg_index, with their descriptor.
-        BY_TABLE.scan(&[table], |row, columns| all.extend(unsafe { read(row, columns) }))
+        BY_TABLE.scan(&[table], |row, columns| {
+            all.extend(unsafe { read(row, columns) })
+        })
     });
     all
 }
@@ -55,12 +57,29 @@ unsafe fn read(row: pg_sys::HeapTuple, columns: pg_sys::TupleDesc) -> Option<Ind
             return None;
         }
         let count = index.indnkeyatts as usize;
-        let value = |number: u32| pgrx::heap_getattr_raw(row, NonZeroUsize::new(number as usize)?, columns);
-        let oids = |number| Some((*value(number)?.cast_mut_ptr::<pg_sys::oidvector>()).values.as_slice(count));
-        let numbers = |number| Some((*value(number)?.cast_mut_ptr::<pg_sys::int2vector>()).values.as_slice(count));
+        let value =
+            |number: u32| pgrx::heap_getattr_raw(row, NonZeroUsize::new(number as usize)?, columns);
+        let oids = |number| {
+            Some(
+                (*value(number)?.cast_mut_ptr::<pg_sys::oidvector>())
+                    .values
+                    .as_slice(count),
+            )
+        };
+        let numbers = |number| {
+            Some(
+                (*value(number)?.cast_mut_ptr::<pg_sys::int2vector>())
+                    .values
+                    .as_slice(count),
+            )
+        };
 
         let key = |place: usize| {
-            let arguments = [index.indexrelid.into_datum(), (place as i32 + 1).into_datum(), false.into_datum()];
+            let arguments = [
+                index.indexrelid.into_datum(),
+                (place as i32 + 1).into_datum(),
+                false.into_datum(),
+            ];
             let options = numbers(pg_sys::Anum_pg_index_indoption)?[place] as u32;
             Some(IndexKey {
                 sql: direct_function_call(pg_sys::pg_get_indexdef_ext, &arguments)?,
@@ -68,11 +87,16 @@ unsafe fn read(row: pg_sys::HeapTuple, columns: pg_sys::TupleDesc) -> Option<Ind
                 collation: oids(pg_sys::Anum_pg_index_indcollation)?[place],
                 descending: options & pg_sys::INDOPTION_DESC != 0,
                 nulls_first: options & pg_sys::INDOPTION_NULLS_FIRST != 0,
-                has_default_order: is_default_btree_class(oids(pg_sys::Anum_pg_index_indclass)?[place]),
+                has_default_order: is_default_btree_class(
+                    oids(pg_sys::Anum_pg_index_indclass)?[place],
+                ),
             })
         };
         let predicate = match value(pg_sys::Anum_pg_index_indpred) {
-            Some(tree) => direct_function_call(pg_sys::pg_get_expr, &[Some(tree), index.indrelid.into_datum()])?,
+            Some(tree) => direct_function_call(
+                pg_sys::pg_get_expr,
+                &[Some(tree), index.indrelid.into_datum()],
+            )?,
             None => String::new(),
         };
         Some(IndexDefinition {

@@ -97,12 +97,23 @@ unsafe fn scan_keys(
 
 /// # Safety
 /// [`scan_keys`] has made `keys` for this index, and there is an active snapshot.
-unsafe fn finds_row(table: pg_sys::Relation, index: pg_sys::Relation, mut keys: Vec<ScanKeyData>) -> bool {
+unsafe fn finds_row(
+    table: pg_sys::Relation,
+    index: pg_sys::Relation,
+    mut keys: Vec<ScanKeyData>,
+) -> bool {
     // SAFETY: the keys and the snapshot outlive the scan.
     unsafe {
         let snapshot = pg_sys::GetActiveSnapshot();
-        let scan = pg_sys::systable_beginscan_ordered(table, index, snapshot, keys.len() as i32, keys.as_mut_ptr());
-        let row = pg_sys::systable_getnext_ordered(scan, pg_sys::ScanDirection::ForwardScanDirection);
+        let scan = pg_sys::systable_beginscan_ordered(
+            table,
+            index,
+            snapshot,
+            keys.len() as i32,
+            keys.as_mut_ptr(),
+        );
+        let row =
+            pg_sys::systable_getnext_ordered(scan, pg_sys::ScanDirection::ForwardScanDirection);
         pg_sys::systable_endscan_ordered(scan);
         !row.is_null()
     }

@@ -30,17 +30,18 @@ SELECT test.equal(try(a, b, others), expected, others) FROM (VALUES
     ('userAId', 'userBId', '"readByA" boolean, "readByB" boolean', 'refused'),
     ('user_id', 'friend_id', 'nickname text, friend_nickname text', 'refused'),
     ('user_id', 'friend_id', 'friend_since date, user_count int', 'accepted'),
-    ('a', 'b', 'line1 text, line2 text, is_a_favorite boolean', 'accepted'),
+    ('a', 'b', 'line1 text, line2 text', 'accepted'),
+    ('a', 'b', 'a_has_asked boolean', 'refused'),
     ('a', 'b', 'FOREIGN KEY (a) REFERENCES users, FOREIGN KEY (b) REFERENCES profiles', 'accepted'),
     ('a', 'b', 'FOREIGN KEY (a) REFERENCES users, FOREIGN KEY (b) REFERENCES shops', 'refused'),
     ('a', 'b', 'site int, FOREIGN KEY (site, a) REFERENCES accounts, FOREIGN KEY (site, b) REFERENCES stores', 'refused')
 ) AS tables (a, b, others, expected);
 
-CREATE TABLE matches (a int REFERENCES users, b int, a_note text, PRIMARY KEY (a, b));
+CREATE TABLE matches (a int REFERENCES users, b int, PRIMARY KEY (a, b));
 CREATE TABLE likes (a int REFERENCES users, b int REFERENCES shops, yes boolean, PRIMARY KEY (a, b));
 SELECT create_canonical_pair('matches', 'a', 'b');
 SELECT test.fails($$SELECT create_mutual_choice('likes', '{}', 'a', 'b', 'yes', 'matches')$$, '42P16', 'different tables');
-SELECT test.is_refused('ALTER TABLE matches ADD b_note text', 'a_note and b_note.*drop_canonical_pair');
+SELECT test.is_refused('ALTER TABLE matches ADD b_note text', 'column b_note.*drop_canonical_pair');
 SELECT test.is_refused('ALTER TABLE matches ADD FOREIGN KEY (b) REFERENCES shops', 'different tables');
 
 -- A restore and a repair succeed, and status() reports the pair.

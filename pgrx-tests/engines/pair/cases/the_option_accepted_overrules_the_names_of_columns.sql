@@ -1,5 +1,5 @@
 -- modules: none
--- Columns of chats only look like twins. The owner is no superuser, and runs the hints unchanged.
+-- Columns of chats only look as if they belonged to one side. The owner is no superuser, and runs the hints unchanged.
 SET search_path = public, community_core;
 GRANT CREATE ON SCHEMA public TO authenticated;
 GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA community_core TO authenticated;
@@ -18,7 +18,7 @@ EXCEPTION WHEN invalid_table_definition THEN
     EXECUTE substring(hint FROM 'SELECT .*');
     RETURN SQLERRM;
 END $$;
-SELECT test.holds(follow_hint() ~ 'last_id and last_user_id', 'the twins are refused');
+SELECT test.holds(follow_hint() ~ 'column last_user_id', 'the column is refused');
 SELECT test.holds(follow_hint() ~ 'who acted on whom', 'the roles are refused');
 SELECT test.equal(follow_hint(), 'created');
 

@@ -191,7 +191,10 @@ impl EntrySql {
         if variant.is_single_row {
             format!("INSERT INTO {target} VALUES ({values})")
         } else {
-            format!("INSERT INTO {target} SELECT {values} FROM {} c", ROWS.to_string_lossy())
+            format!(
+                "INSERT INTO {target} SELECT {values} FROM {} c",
+                ROWS.to_string_lossy()
+            )
         }
     }
 
@@ -319,7 +322,9 @@ impl EntrySql {
             {
                 NULL.to_owned()
             }
-            Source::Row(name) => self.column(row, name, field, variant).unwrap_or(NULL.to_owned()),
+            Source::Row(name) => self
+                .column(row, name, field, variant)
+                .unwrap_or(NULL.to_owned()),
             _ => NULL.to_owned(),
         }
     }
@@ -335,7 +340,13 @@ impl EntrySql {
 
     /// Returns SQL for the audited column `name` of `row`. If the log column `into` is nullable and
     /// has a smaller integer type, a value that would overflow it becomes NULL.
-    fn column(&self, row: RowSide, name: &str, into: &InsertColumn, variant: InsertVariant) -> Option<String> {
+    fn column(
+        &self,
+        row: RowSide,
+        name: &str,
+        into: &InsertColumn,
+        variant: InsertVariant,
+    ) -> Option<String> {
         let place = self.columns.iter().position(|column| column.name == name)?;
         let column = &self.columns[place];
         let value = self.input(&Input::Value(row, place), variant);

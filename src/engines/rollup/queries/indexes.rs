@@ -99,7 +99,10 @@ impl<'a> Indexes<'a> {
         Indexes {
             rollup,
             child,
-            usable: indexes::valid(child.oid()).into_iter().filter_map(if_usable).collect(),
+            usable: indexes::valid(child.oid())
+                .into_iter()
+                .filter_map(if_usable)
+                .collect(),
         }
     }
 
