@@ -1,6 +1,6 @@
 //! Looks up relations and columns in the catalog. Acquires no lock and needs no privilege.
 
-use super::scan::fixed_columns;
+use super::scan::{fixed_columns, read_class};
 use crate::pg::query::{self, Snapshot};
 use pgrx::PgList;
 use pgrx::pg_sys::{self, Oid};
@@ -112,23 +112,6 @@ pub fn is_of_other_session(relation: Oid) -> bool {
 
 pub fn owner(relation: Oid) -> Option<Oid> {
     read_class(relation, |class| class.relowner)
-}
-
-/// Returns false only if the table has no partition or inheritance child.
-pub(super) fn may_have_children(table: Oid) -> bool {
-    read_class(table, |class| class.relhassubclass) != Some(false)
-}
-
-fn read_class<T>(relation: Oid, read: fn(&pg_sys::FormData_pg_class) -> T) -> Option<T> {
-    // SAFETY: the cache returns a row of pg_class or NULL. The row is read before it is released.
-    unsafe {
-        let row =
-            pg_sys::SearchSysCache1(pg_sys::SysCacheIdentifier::RELOID as i32, relation.into());
-        row.as_ref()?;
-        let value = read(&*fixed_columns(row));
-        pg_sys::ReleaseSysCache(row);
-        Some(value)
-    }
 }
 
 pub fn column_number(relation: Oid, name: &str) -> Option<i16> {

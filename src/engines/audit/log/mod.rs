@@ -53,7 +53,6 @@ use crate::pg::utf8;
 use crate::text::template;
 use columns::HashEncoding;
 use hash::{Hash, typed};
-use insert_columns::InsertColumn;
 use personal::{ColumnBytes, ErasableColumns, PersonalColumn, Secret, ValueFormat};
 use pgrx::pg_sys::{Oid, REGCLASSOID, TEXTARRAYOID};
 use removal::pack;
@@ -103,8 +102,6 @@ pub struct Log {
     /// The columns that are overwritten in each new entry, such as `created_at`. Looked up on first
     /// use.
     stamps: OnceCell<Vec<(StoredColumn, Stamp)>>,
-    /// The result of [`insert_columns::fields`], which the triggers of all audited tables share.
-    fields: OnceCell<Vec<InsertColumn>>,
     /// Whether the side tables are known to have the log's owner and to depend on the log, so that
     /// a write can skip [`Log::attach_side_tables`].
     pub is_attached: Cell<bool>,
@@ -336,7 +333,6 @@ impl Log {
                 == Some("on"),
             settings,
             stamps: OnceCell::new(),
-            fields: OnceCell::new(),
             is_attached: Cell::new(is_attached),
             inserted: Statement::new(String::new(), &[]),
             by_keys: Statement::new(String::new(), &[]),
@@ -381,12 +377,6 @@ impl Log {
     pub fn tables(&self) -> Vec<Oid> {
         let sides = self.sides.into_iter().flatten();
         [self.table].into_iter().chain(sides).collect()
-    }
-
-    /// Describes the columns as of the first call. Code that alters the log must call
-    /// [`insert_columns::fields`] instead.
-    pub fn cached_fields(&self) -> &[InsertColumn] {
-        self.fields.get_or_init(|| insert_columns::fields(self))
     }
 
     pub fn has_exact_times(&self) -> bool {

@@ -10,6 +10,7 @@ use super::person_columns::PersonColumns;
 use super::row_inputs::RowInputs;
 use crate::attachment::argument;
 use crate::engines::audit::log::audited_tables;
+use crate::engines::audit::log::insert_columns::{self, InsertColumn};
 use crate::engines::audit::log::note::{NoteEvent, TableIdentity};
 use crate::engines::audit::log::personal::{ErasableColumns, ValueFormat};
 use crate::engines::audit::log::sealing::append::DirectEntry;
@@ -69,7 +70,20 @@ impl Cacheable for Recorder {
     }
 }
 
+/// The columns of a log, which the triggers of all its audited tables share.
+struct LogFields {
+    log: Oid,
+    all: Vec<InsertColumn>,
+}
+
+impl Cacheable for LogFields {
+    fn depends_on(&self, table: Oid) -> bool {
+        table == self.log
+    }
+}
+
 backend_state! {
+    static FIELDS: &'static TriggerCache<LogFields> = TriggerCache::leak();
     static RECORDERS: &'static TriggerCache<Recorder> = TriggerCache::leak();
     /// While [`record`] inserts entries: the log, and the values to mark as erasable. This passes
     /// them to the log's own trigger `audit_append`, which does not know the audited table.
@@ -263,8 +277,19 @@ impl Recorder {
         key_sequence::advance_unused(&log);
 
         let people = PersonColumns::of(table, &recording, &log);
-        let fields = log.cached_fields();
-        let entry_sql = EntrySql::new(table, &recording, &people.owners, &log, fields, operation);
+        let describe = || LogFields {
+            log: log.table,
+            all: insert_columns::fields(&log),
+        };
+        let fields = FIELDS.with(|cache| cache.get(log.table, describe));
+        let entry_sql = EntrySql::new(
+            table,
+            &recording,
+            &people.owners,
+            &log,
+            &fields.all,
+            operation,
+        );
         let inputs = RowInputs::new(table, entry_sql, &recording, log.table);
         let shared = arguments(None, false).map(|argument| argument.oid());
         let with_row = [&shared[..], &inputs.types].concat();
@@ -283,7 +308,7 @@ impl Recorder {
             direct: DirectEntry::new(&log, insert_one, &with_row),
             has_non_uuid_actors: inputs.entry_sql.has_non_uuid_actors(),
             inputs,
-            erasable: erasable(&recording, &people, &log).into(),
+            erasable: erasable(&recording, &people, &log, &fields.all).into(),
         }
     }
 }
@@ -329,7 +354,12 @@ fn settings(table: &OpenRelation) -> Vec<(&'static CStr, &'static str)> {
     }
 }
 
-fn erasable(recording: &Recording, people: &PersonColumns, log: &Log) -> ErasableColumns {
+fn erasable(
+    recording: &Recording,
+    people: &PersonColumns,
+    log: &Log,
+    fields: &[InsertColumn],
+) -> ErasableColumns {
     let mut erasable = ErasableColumns {
         personal: personal(recording, people, log),
         ..ErasableColumns::default()
@@ -338,7 +368,7 @@ fn erasable(recording: &Recording, people: &PersonColumns, log: &Log) -> Erasabl
         return erasable;
     }
 
-    for field in log.cached_fields() {
+    for field in fields {
         let Some(source) = recording.mapping.get(&field.name) else {
             continue;
         };
