@@ -78,12 +78,18 @@ pub fn refuse_roles(table: &Table, pair: &CanonicalPair) {
 pub fn columns_of_one_side(table: &Table, pair: &CanonicalPair) -> Vec<String> {
     let accepted = accepted(table.oid);
     let is_of_one_side = |name: &String| {
+        let ids = [&pair.low, &pair.high];
         let marks = marks(name, pair);
-        // `friend_since` beside `user_id` and `friend_id` dates the whole friendship.
+        // Beside `user_id` and `friend_id`, `friend_since` dates the whole friendship, and
+        // `action_user_id` identifies its person whichever id is first.
+        let is_person = ids
+            .iter()
+            .any(|id| id.ends_with("_id") && name.ends_with(&format!("_{id}")));
         let is_start = marks.iter().any(|mark| *name == format!("{mark}_since"));
         !marks.is_empty()
             && !is_start
-            && ![&pair.low, &pair.high].contains(&name)
+            && !is_person
+            && !ids.contains(&name)
             && !accepted.contains(name)
     };
     let stored = columns::all(table.oid)

@@ -21,7 +21,7 @@ BEGIN
     RETURN CASE WHEN hint IS NULL THEN 'accepted' ELSE 'refused' END;
 END $$;
 SELECT test.equal(try(others), expected, others) FROM (VALUES
-    ('status text', 'refused'), ('is_blocked boolean', 'refused'), ('a_read_at date', 'refused'),
+    ('status text', 'refused'), ('is_blocked boolean', 'refused'), ('read_at date', 'refused'),
     ('id serial PRIMARY KEY, since timestamptz, asked_by int REFERENCES users', 'refused'),
     ('season int, UNIQUE (season, a, b)', 'refused')
 ) AS tables (others, expected);
