@@ -54,7 +54,7 @@ INSERT INTO test.migration VALUES
 ('partitions', 'CREATE TABLE app.late PARTITION OF app.item DEFAULT; ALTER TABLE app.item DETACH PARTITION app.early;
                 INSERT INTO app.early (id, who, whom) VALUES (4, 12, 30)', '{}', '{}'),
 ('partitions', 'CREATE TABLE app.late PARTITION OF app.item DEFAULT; DROP TABLE app.early', '{}', '{}'),
-('partitions', 'CREATE TABLE app.late PARTITION OF app.item DEFAULT; ALTER TABLE app.item RENAME who TO person_id;
-                ALTER TABLE app.item RENAME TO thing', '{INTO app.item, INTO app.late, item, thing, who, person_id}', '{}'),
+('partitions', 'CREATE TABLE app.late PARTITION OF app.item DEFAULT; ALTER TABLE app.item RENAME who TO member_id;
+                ALTER TABLE app.item RENAME TO thing', '{INTO app.item, INTO app.late, item, thing, who, member_id}', '{}'),
 ('partitions', 'CREATE TABLE app.late PARTITION OF app.item DEFAULT; ALTER SCHEMA app RENAME TO renamed',
  '{INTO app.item, INTO app.late, app, renamed}', '{}');

@@ -2,6 +2,7 @@
 //! GeoJSON, but a value that GeoJSON cannot reproduce is stored as its text instead.
 
 use crate::pg::catalog::lookup;
+use crate::pg::catalog::types::PgType;
 use crate::pg::query;
 use pgrx::pg_sys::Oid;
 
@@ -20,7 +21,9 @@ pub struct GeometryType {
 
 impl GeometryType {
     pub fn of(base_type: Oid) -> Option<GeometryType> {
-        if lookup::is_builtin(base_type) {
+        // Test the name first, so that an enum column costs a connection's first write no query.
+        let name = || PgType::of(PgType::of(base_type).element.unwrap_or(base_type)).name;
+        if lookup::is_builtin(base_type) || name() != "geometry" {
             return None;
         }
         let mut found = query::rows(TYPE, &[base_type.into()], |row| GeometryType {
