@@ -35,11 +35,14 @@ fn search_vector(
     };
     let title = tokens(title, TITLE_BYTES);
     let body = tokens(body, BODY_BYTES);
+    if title.is_empty() {
+        return language.vector(&body);
+    }
 
     let mut heading = language.vector(&title);
     // A title of only stop words, such as "The Who", could never be found. Index it with the
     // configuration `simple`, which keeps them.
-    if !title.is_empty() && heading.is_empty() {
+    if heading.is_empty() {
         heading = Language::named("simple").vector(&title);
     }
     let words = concatenate(&with_top_weight(&heading), &language.vector(&body));
