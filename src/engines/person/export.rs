@@ -1,9 +1,6 @@
 //! Implements `export_person` (for `auth.users`) and `export_person_of` (for a table of
 //! `declare_people`), which return a person's rows as JSON. Each mapped table is read as its owner,
 //! and the account in `auth.users` as the owner of `community_state.module`.
-//!
-//! A *link* is a column of the personal data map that references a person, directly
-//! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use super::map::condition::changed_comparison;
 use super::map::defaults;

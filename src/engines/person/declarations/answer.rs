@@ -1,8 +1,7 @@
 //! Implements `declare_rows`, which turns the one-word answer to a line of `doctor()` into ordinary
 //! declarations. It derives `holds`, `exclude` and `condition` from the schema.
 //!
-//! A *link* is a column of the personal data map. It is either declared, or a *default* that is
-//! derived from a foreign key.
+//! A link is either declared, or a *default* that is derived from a foreign key.
 
 use super::column_answer;
 use crate::attachment::table::Table;

@@ -1,7 +1,7 @@
-//! Detects DDL that removes a *link*, a column of the personal data map such as `orders.user_id`.
-//! If its table is audited with `erasable => true`, the link is then stored in
-//! `community_state.former_link`, so that deleting a user still erases the old audit log entries of
-//! their orders. A dropped personal column is stored there too.
+//! Detects DDL that removes a link, such as `orders.user_id`. If its table is audited with
+//! `erasable => true`, the link is then stored in `community_state.former_link`, so that deleting a
+//! user still erases the old audit log entries of their orders. A dropped personal column is stored
+//! there too.
 //!
 //! Most links are derived from foreign keys and have no trigger of their own. Dropping the key on
 //! `orders.user_id` also removes the link `items.order_id`. So the event triggers compare the whole

@@ -1,7 +1,4 @@
 //! Implements `declare_people('users')`, `undeclare_people`, and the row trigger on such a table.
-//!
-//! A *link* is a column of the personal data map that references a person, directly
-//! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use super::{migrations, plain};
 use crate::attachment::call::CallKind;

@@ -5,9 +5,7 @@
 //! entries from Ann's time are retained. An item's entry belongs to whoever owned its order at that
 //! time.
 //!
-//! A *link* is a column of the personal data map that references a person, directly
-//! (`orders.user_id`) or through parent rows (`items.order_id`). A *version* is one entry of a row,
-//! or the live row.
+//! A *version* is one entry of a row, or the live row.
 
 use super::discovery::Discovery;
 use super::logged_rows::LoggedRows;

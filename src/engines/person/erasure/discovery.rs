@@ -1,9 +1,8 @@
 //! Searches the audit logs for the rows that last belonged to the person who is being erased.
 //!
-//! A *link* is a column of the personal data map. For user 42, the link `orders.user_id` finds log
-//! entries about order 7, even if that order was deleted. The child link `items.order_id` is then
-//! searched for 7. The logs are scanned once, and again for each level of parents that only the
-//! logs still have.
+//! For user 42, the link `orders.user_id` finds log entries about order 7, even if that order was
+//! deleted. The child link `items.order_id` is then searched for 7. The logs are scanned once, and
+//! again for each level of parents that only the logs still have.
 //!
 //! A *history* is the sequence of one row's entries under one primary key value. A value that was
 //! deleted and inserted again has several.

@@ -1,8 +1,8 @@
 //! The keys of a person's rows that an erasure has found, such as the ids of their orders. Later
 //! searches need them to find the orders' items, because the orders' audit log entries are erased.
 //!
-//! A *link* is a column of the personal data map, such as `items.order_id`. Keys are stored under
-//! the referenced table and not under the link, so they survive a rename and a change of the map.
+//! Keys are stored under the referenced table, `orders`, and not under the link `items.order_id`,
+//! so they survive a rename and a change of the map.
 
 use crate::attachment::table::Table;
 use crate::engines::person::map::link::Link;

@@ -5,8 +5,8 @@
 //! one under key 8. A migration can also *replace* the primary key, such as `id` by `uuid`. A row's
 //! history under the new key then begins with its older entries, if these can be identified.
 //!
-//! For each entry, a history keeps the values of the *links*, which are the columns that lead to a
-//! person, such as `orders.user_id`, and of the columns that child tables reference.
+//! For each entry, a history keeps the values of the links, such as `orders.user_id`, and of the
+//! columns that child tables reference.
 
 use super::fingerprints::ComparedColumns;
 use super::row_history::{HistoryVersion, RowHistory, RowStatus};

@@ -5,8 +5,8 @@
 //! the live row no longer has. A moderator's edit of the text in between is retained.
 //!
 //! Only entries from the person's time in the row are erased. That time continues while the row's
-//! *link*, such as `user_id`, is NULL, and to the end of a transaction that hands the row over.
-//! A *removal* is a transaction that deleted, marked or erased the person.
+//! link, such as `user_id`, is NULL, and to the end of a transaction that hands the row over. A
+//! *removal* is a transaction that deleted, marked or erased the person.
 
 use super::attribution::{Attribution, RowOwner};
 use super::discovery::{self, Discovery, Reason};

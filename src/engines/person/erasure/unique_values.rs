@@ -1,9 +1,9 @@
 //! Determines from the audit log which row had a unique value, such as an email address, at which
 //! time.
 //!
-//! Suppose that the *link* (mapped foreign key) `pages.team_slug` references `teams.slug`. After
-//! Ann's team `acme` is deleted or renamed, Bob's team can take that slug. Erasing Ann must not
-//! erase the log entries of Bob's pages.
+//! Suppose that the link `pages.team_slug` references `teams.slug`. After Ann's team `acme` is
+//! deleted or renamed, Bob's team can take that slug. Erasing Ann must not erase the log entries of
+//! Bob's pages.
 
 use super::discovery;
 use super::logged_rows::{self, LoggedRows};

@@ -1,8 +1,5 @@
 //! Selects the audit logs and links for the search for *leftovers*: log entries of deleted rows
 //! that an erasure has missed. The search covers more entries than an erasure does.
-//!
-//! A *link* is a column of the personal data map that references a person, directly
-//! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{LoggedTable, NOW};

@@ -1,9 +1,7 @@
 //! Decides which rows have their audit log entries erased when a person is deleted. Contains no
 //! calls to PostgreSQL.
 //!
-//! A *link* is a column of the personal data map that references a person, directly
-//! (`orders.user_id`) or through parent rows (`items.order_id`). An erasure cannot be undone, so
-//! only a stored answer erases the entries of a live row.
+//! An erasure cannot be undone, so only a stored answer erases the entries of a live row.
 
 use crate::pg::catalog::constraints::KeyAction;
 use serde::{Deserialize, Serialize};

@@ -1,5 +1,4 @@
-//! Derives the *default* links of the personal data map from foreign keys. A link is a column that
-//! leads to a person, whose export and erasure follow it.
+//! Derives the *default* links of the personal data map from foreign keys.
 //!
 //! After `declare_people('users')`, `users` is a *table of people*. `orders.user_id` then becomes a
 //! direct link, and `items.order_id` a link through the parent `orders`, unless these columns were

@@ -1,8 +1,8 @@
 //! Stores the links that have left the personal data map, in `community_state.former_link`.
 //!
-//! A *link* is a column that leads to a person, such as `diaries.user_id`. It *ends* when its
-//! table, column or foreign key is dropped, or when auditing stops. The audit log still has entries
-//! about the diaries then, and erasing a user needs the *former link* to find them.
+//! A link, such as `diaries.user_id`, *ends* when its table, column or foreign key is dropped, or
+//! when auditing stops. The audit log still has entries about the diaries then, and erasing a user
+//! needs the *former link* to find them.
 //!
 //! The table also remembers a dropped personal column, such as `comments.ip`, whose values remain in
 //! the log too. It is stored with a copy of its table's link, which erasures do not follow.

@@ -1,5 +1,4 @@
-//! Reads and changes the personal data map, which is a list of links. A `link` is a column that
-//! references a person, directly or through parent rows.
+//! Reads and changes the personal data map, which is a list of links.
 //!
 //! Only a stored answer makes a link export rows, and `defaults` derives the unanswered links from
 //! the `foreign_keys`. A link's `case` decides which log entries are erased. `former` stores the links that a migration

@@ -1,9 +1,8 @@
 //! Decides which columns of a table are *personal*. A public comment outlives its author, but the
 //! former values of its personal column `ip` are erased from the audit log with her.
 //!
-//! A *link* is a column of the personal data map that references a person, directly
-//! (`comments.user_id`) or through parent rows (`attachments.comment_id`). A column is personal for
-//! a link, because `last_poster_name` describes the last poster, and not the topic's author.
+//! A column is personal for a link, because `last_poster_name` describes the last poster, and not
+//! the topic's author.
 
 use super::case::ErasureScope;
 use super::column_names::{

@@ -1,5 +1,4 @@
-//! Finds a person's rows by following the *links* of the personal data map from parents to
-//! children.
+//! Finds a person's rows by following the links of the personal data map from parents to children.
 //!
 //! For user 42, the link `orders.user_id` starts with the value 42. If that finds orders 1 and 2,
 //! the *child link* `items.order_id` gets the values 1 and 2, and so on to any depth. Each value is

@@ -2,7 +2,7 @@
 //! `orders.user_id`, and about children such as `items.order_id`.
 //!
 //! Without `declare_people('auth.users')`, the personal data map connects an application's tables
-//! to the accounts only through declared columns, which are called *links*.
+//! to the accounts only through declared links.
 
 use super::survey::{Survey, SurveyedSchema};
 use super::wording::Question;

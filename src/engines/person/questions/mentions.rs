@@ -2,9 +2,6 @@
 //! outlive the person, and so do their audit log entries, including any copy of the person's name.
 //! `status()` therefore offers to exclude copied columns from the log. It also asks about a name in
 //! a `shared` row, if the column does not show whose name it is.
-//!
-//! A *link* is a column of the personal data map that references a person, directly
-//! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use crate::attachment::fix::FixStatement;
 use crate::attachment::literal::text_array;

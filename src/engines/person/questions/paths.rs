@@ -1,8 +1,5 @@
 //! Makes `status()` ask about rows that foreign keys connect to a person, but that an erasure of
 //! audit log entries would miss.
-//!
-//! A *link* is a column of the personal data map that references a person, directly
-//! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use super::wording::{Question, about, holds_call, holds_of_dismissal};
 use crate::attachment::table::Table;

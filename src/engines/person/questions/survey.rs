@@ -1,7 +1,4 @@
 //! The part of the personal data map that the questions about one table of people are based on.
-//!
-//! A *link* is a column of the map that references a person, directly (`orders.user_id`) or through
-//! parent rows (`items.order_id`).
 
 use crate::attachment::feature::Engine;
 use crate::attachment::table::Table;

@@ -1,8 +1,6 @@
 //! Words the questions that `status()` and `doctor()` ask about the personal data map, such as
 //! whether a letter belongs to its `sender_id`. Most offer columns for a line of the statement that
 //! calls `declare_rows`. The rare others come with their own calls.
-//!
-//! A *link* is a column that leads to a person, whose export and audit log erasure follow it.
 
 use super::line::{Offer, OfferKind};
 use super::mentions::CopiedColumns;

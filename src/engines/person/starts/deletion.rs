@@ -5,9 +5,6 @@
 //! deadline for `maintain()`, as it does a person who was *marked* by an UPDATE that made the option
 //! `deleted_if` true. With `erase_after = 0`, and for an account, the erasure runs just before the
 //! commit instead, when every cascade has written its log entries.
-//!
-//! A *link* is a column of the personal data map that references a person, directly
-//! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use super::marks;
 use crate::attachment::table::Table;

@@ -1,9 +1,6 @@
 //! Counts the audit log entries that still contain a person's data, for `verify_erasure`. It finds
 //! rows as an erasure does, but also follows links that erase nothing, and reads logs that are not
 //! erasable.
-//!
-//! A *link* is a column of the personal data map that references a person, directly
-//! (`orders.user_id`) or through parent rows (`items.order_id`).
 
 use super::deleted_together;
 use crate::attachment::literal::nullable;
