@@ -95,6 +95,18 @@ impl Record<'_> {
             .then(|| unsafe { StoredJsonb::copy(self.values[i]) })
     }
 
+    /// Returns a column's name in the database's encoding, its value, and the type of that value.
+    pub(in crate::pg) fn raw(&self, column: usize) -> (&[u8], Option<pg_sys::Datum>, pg_sys::Oid) {
+        let i = column - 1;
+        let value = (!self.nulls[i]).then_some(self.values[i]);
+        // SAFETY: the descriptor has as many columns as `nulls`, and lives as long as the row.
+        let name = unsafe {
+            let attribute = pg_sys::TupleDescAttr!(self.descriptor, i as i32).get();
+            CStr::from_ptr((&raw const (*attribute).attname).cast())
+        };
+        (name.to_bytes(), value, self.types[i])
+    }
+
     /// Returns a value of any type as text.
     pub fn text(&self, column: usize) -> Option<String> {
         let i = column - 1;

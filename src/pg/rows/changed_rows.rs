@@ -211,7 +211,10 @@ impl ChangedRow<'_> {
 ///
 /// # Safety
 /// The value has this type. The result points into it, or into the current memory context.
-unsafe fn json_value<'a>(value: Option<Datum>, type_oid: pg_sys::Oid) -> JsonbElement<'a> {
+pub(super) unsafe fn json_value<'a>(
+    value: Option<Datum>,
+    type_oid: pg_sys::Oid,
+) -> JsonbElement<'a> {
     let Some(value) = value else {
         return JsonbElement::Null;
     };

@@ -21,6 +21,7 @@ pub mod jsonb_text;
 pub mod materialized;
 pub mod moved_rows;
 pub mod partition_move;
+pub mod record_jsonb;
 pub mod referential_action;
 pub mod reused_key;
 pub mod row;

@@ -2,6 +2,7 @@
 
 use super::jsonb_extent::JsonbExtent;
 use super::jsonb_format::{self, JsonbElement};
+use super::jsonb_text::JsonbText;
 use crate::pg::sql_type::sql_type;
 use pgrx::callconv::{BoxRet, FcInfo};
 use pgrx::datum::Datum;
@@ -67,6 +68,23 @@ impl StoredJsonb {
         }
         let members = jsonb_format::members(&self.0);
         StoredJsonb(jsonb_format::object(members.get(1..).unwrap_or_default()))
+    }
+
+    /// Replaces the values of an object by those that `other` has under the same keys.
+    pub fn with_values_of(&self, other: &StoredJsonb) -> StoredJsonb {
+        let mut members = jsonb_format::members(&self.0);
+        for (key, value) in jsonb_format::members(&other.0) {
+            let order = |(own, _): &(&[u8], _)| (own.len(), *own).cmp(&(key.len(), key));
+            if let Ok(index) = members.binary_search_by(order) {
+                members[index].1 = value;
+            }
+        }
+        StoredJsonb(jsonb_format::object(&members))
+    }
+
+    pub fn parse(text: JsonbText) -> Option<StoredJsonb> {
+        // SAFETY: the datum of a `JsonbText` is a jsonb.
+        Some(unsafe { StoredJsonb::copy(text.into_datum()?) })
     }
 
     /// # Safety

@@ -29,7 +29,7 @@ impl Instant {
     pub fn of_log(reader: &HistoryReader, time: TimestampWithTimeZone) -> Instant {
         let mut open = BTreeSet::new();
         if reader.layout.has_exact_times() {
-            let sql = reader.sql(statements::OPEN, None);
+            let sql = reader.sql(statements::OPEN);
             reader.log.owner_switch().run(|| {
                 query::for_each(&sql, &[time.into()], |row| {
                     let start = row.required::<TimestampWithTimeZone>(1);

@@ -31,7 +31,7 @@ pub mod version;
 
 use super::log::audited_tables::refuse_partition;
 use super::reading::entry::timestamp;
-use super::reading::image::{self, Image};
+use super::reading::image;
 use super::reading::scope;
 use crate::error::required;
 use crate::pg::arguments::Regclass;
@@ -158,17 +158,18 @@ fn audit_row_at(
     let _snapshot = Snapshot::showing_own_writes().enter();
     let target = required(target, "target");
     // `audit_feed` has no key for a TRUNCATE, which must not fail a join with this function.
-    row::row_at(&find(target, &key?, log), required(at, "at")).map(jsonb)
+    let row = row::row_at(&find(target, &key?, log), required(at, "at"))?;
+    Some(JsonbText(image::json(&row)))
 }
 
 #[pg_extern(stable)]
 fn audit_table_at(
     target: Option<Regclass>,
     at: Option<TimestampWithTimeZone>,
-) -> SetOfIterator<'static, JsonbText> {
+) -> SetOfIterator<'static, StoredJsonb> {
     let _snapshot = Snapshot::showing_own_writes().enter();
     let rows = table::rows_at(required(target, "target").oid(), required(at, "at"));
-    SetOfIterator::new(Snapshot::Active.iterate(rows).map(jsonb))
+    SetOfIterator::new(Snapshot::Active.iterate(rows))
 }
 
 #[pg_extern(stable)]
@@ -193,8 +194,4 @@ fn find(target: Regclass, key: &str, log: Option<Regclass>) -> AuditedRow {
     let reader = HistoryReader::of(target.oid(), log);
     scope::require_visible(reader.log.table, reader.table, &reader.timeline);
     spelling::as_in_table(AuditedRow::new(reader, key))
-}
-
-fn jsonb(image: Image) -> JsonbText {
-    JsonbText(image::json(&image))
 }

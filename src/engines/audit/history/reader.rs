@@ -190,18 +190,17 @@ impl HistoryReader {
             statements::HAS_UNKEYED,
             statements::UNKEYED,
         ]
-        .map(|statement| Statement::new(reader.sql(statement, None), &types).unpinned());
+        .map(|statement| Statement::new(reader.sql(statement), &types).unpinned());
 
         let types = [
             pg_sys::TIMESTAMPTZOID,
             pg_sys::TIMESTAMPTZOID,
             pg_sys::TEXTOID,
         ];
-        reader.any_unkeyed =
-            Statement::new(reader.sql(statements::ANY_UNKEYED, None), &[]).unpinned();
-        reader.is_open = Statement::new(reader.sql(statements::IS_OPEN, None), &types);
+        reader.any_unkeyed = Statement::new(reader.sql(statements::ANY_UNKEYED), &[]).unpinned();
+        reader.is_open = Statement::new(reader.sql(statements::IS_OPEN), &types);
         if reader.stores_old_keys() && reader.can_compare(Source::Key) {
-            let sql = reader.sql(statements::UNMOVED, None);
+            let sql = reader.sql(statements::UNMOVED);
             reader.unmoved = Some(Statement::new(sql, &[pg_sys::TEXTARRAYOID]).unpinned());
         }
         reader
@@ -257,9 +256,8 @@ impl HistoryReader {
         self.recording.column_of(&[source]).is_some()
     }
 
-    /// Fills the placeholders, such as `<log>`, of one of the [`statements`]. `images` is the
-    /// subquery over the audited table that replaces `<images>`.
-    pub fn sql(&self, statement: &str, images: Option<&str>) -> String {
+    /// Fills the placeholders, such as `<log>`, of one of the [`statements`].
+    pub fn sql(&self, statement: &str) -> String {
         let layout = &self.layout;
         template::fill(statement, |placeholder| {
             Some(match placeholder {
@@ -290,7 +288,6 @@ impl HistoryReader {
                 }
                 "key_before" => self.key_of("r.before"),
                 "key_after" => self.key_of("r.after"),
-                "images" => images?.to_owned(),
                 _ => layout.placeholder(placeholder)?,
             })
         })

@@ -182,6 +182,11 @@ impl<'a> Replay<'a> {
         self.is_erased || !self.lost.is_empty()
     }
 
+    /// Checks whether one of `names` stays unknown whatever the live row contains.
+    pub fn has_lost_any(&self, names: &[String]) -> bool {
+        self.lost.iter().any(|name| names.contains(name))
+    }
+
     fn fill(&mut self, image: Image) {
         for (name, value) in image {
             let is_unlogged = self.becomes_secret && self.settings.values.contains(&name);

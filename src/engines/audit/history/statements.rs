@@ -61,13 +61,6 @@ LATERAL (SELECT coalesce(keys.old, keys.new) UNION ALL SELECT keys.new WHERE key
 WHERE <is_of_table> AND ($1::timestamptz IS NULL OR <happened_at> > $1 OR <time> > $1 OR <time> = ANY ($2::timestamptz[]))
 ORDER BY sorted NULLS FIRST";
 
-/// Reads the table's current rows as images, sorted by primary key like [`BY_KEY`]. If $1 is true,
-/// it adds the other forms in which a value may have been logged: the hash of a large value that is
-/// now compressed, and the GeoJSON of a geometry.
-pub const LIVE: &str = "
-SELECT convert_to(<key_after>, 'UTF8') AS sorted, r.after, CASE WHEN $1 THEN r.hashes END
-FROM (SELECT \"audit image\", \"audit hashes\" FROM <images> i) r (after, hashes) ORDER BY sorted";
-
 /// Checks whether the table has an entry of a transaction that had begun at the time $1.
 pub const HAS_EARLIER: &str =
     "SELECT true FROM ONLY <log> l WHERE <is_of_table> AND <time> <= $1 LIMIT 1";

@@ -6,6 +6,7 @@
 //! key at a time. Each migration of the audited columns begins a new, numbered *column version*.
 
 use super::instant::{self, Instant};
+use super::live_row::LiveRow;
 use super::order::UndecidedColumn;
 use super::reader::{HistoryReader, parsed};
 use super::removals::Removals;
@@ -18,10 +19,12 @@ use crate::engines::audit::reading::entry::{LogEntry, OWN_COLUMNS};
 use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::reading::scope;
 use crate::engines::audit::reading::timeline::ChangeKind;
-use crate::engines::audit::recording::{self, images};
+use crate::engines::audit::recording;
 use crate::engines::audit::source::Source;
 use crate::error::{self, ErrorReport};
 use crate::pg::query::{self, Cursor, Snapshot};
+use crate::pg::rows::jsonb_text::JsonbText;
+use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::transaction::{self, rewrite};
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
@@ -34,13 +37,6 @@ const BATCH_SIZE: u32 = 200;
 /// which sorts first.
 type EntrySortKey = Option<Vec<u8>>;
 
-struct LiveRow {
-    values: Image,
-    /// Other forms in which an entry may store the row's values, by column: the hash of a large
-    /// value, or the GeoJSON of a geometry.
-    hashes: Image,
-}
-
 /// One primary key, with its live row if there is one, and its logged changes, oldest first.
 struct RowWithChanges {
     key: EntrySortKey,
@@ -52,7 +48,7 @@ struct RowWithChanges {
 struct MergeJoin {
     reader: Rc<HistoryReader>,
     live_cursor: Cursor,
-    live: VecDeque<(EntrySortKey, Option<LiveRow>)>,
+    live: VecDeque<(EntrySortKey, LiveRow)>,
     changes_cursor: Cursor,
     changes: VecDeque<(EntrySortKey, LogEntry)>,
     /// The TRUNCATE entries, oldest first. They have no key, and so are read before any row.
@@ -67,15 +63,8 @@ impl MergeJoin {
         after: Option<TimestampWithTimeZone>,
         starts: Vec<TimestampWithTimeZone>,
     ) -> MergeJoin {
-        let name = table_name(reader.table);
-        let columns = Snapshot::Latest.run(|| images::columns(reader.table, &reader.recording));
-        let is_audited = |key: &String| columns.iter().any(|column| column.name == *key);
-        if !reader.key.names().iter().all(is_audited) {
-            error::raise(error::audit::no_key(&name));
-        }
-
-        let live = reader.sql(statements::LIVE, Some(&images::of_table(&name, &columns)));
-        let changes = reader.sql(statements::BY_KEY, None);
+        let live = live_row::all_sql(&reader);
+        let changes = reader.sql(statements::BY_KEY);
         MergeJoin {
             live_cursor: in_entry_format(reader.owner, || {
                 Cursor::open(&live, &[after.is_none().into()])
@@ -100,12 +89,7 @@ impl MergeJoin {
         if live.is_empty() && !self.live_cursor.is_over() {
             in_entry_format(reader.owner, || {
                 self.live_cursor.fetch(BATCH_SIZE, |row| {
-                    let image = |column| row.text(column).as_deref().and_then(image::parse);
-                    let hashes = image(3).unwrap_or_default();
-                    live.push_back((
-                        row.get(1),
-                        image(2).map(|values| LiveRow { values, hashes }),
-                    ))
+                    live.push_back((row.bytes(1).map(Vec::from), LiveRow::of(row)))
                 })
             });
         }
@@ -113,7 +97,7 @@ impl MergeJoin {
         while changes.is_empty() && !self.changes_cursor.is_over() {
             in_entry_format(reader.log.owner, || {
                 self.changes_cursor.fetch(BATCH_SIZE, |row| {
-                    let key = row.get(OWN_COLUMNS + 3);
+                    let key = row.bytes(OWN_COLUMNS + 3).map(Vec::from);
                     changes.extend(reader.change(row).map(|change| (key, parsed(change))))
                 })
             });
@@ -135,7 +119,7 @@ impl Iterator for MergeJoin {
         let live = self
             .live
             .pop_front_if(|(own, _)| *own == key)
-            .and_then(|(_, row)| row);
+            .map(|(_, row)| row);
         let mut changes = Vec::new();
         while let Some((_, change)) = self.changes.pop_front_if(|(own, _)| *own == key) {
             changes.push(change);
@@ -143,10 +127,13 @@ impl Iterator for MergeJoin {
         }
 
         let reader = &self.reader;
-        let undecided = order::order(reader, &mut changes, &self.truncations, || match &live {
-            Some(row) => row.values.clone(),
-            None => live_row::absent(reader),
-        });
+        let mut undecided = Vec::new();
+        if changes.len() > 1 {
+            undecided = order::order(reader, &mut changes, &self.truncations, || match &live {
+                Some(row) => row.values(),
+                None => live_row::absent(reader),
+            });
+        }
         if key.is_none() {
             let truncations = changes.iter().filter(|one| one.is_truncation());
             self.truncations = truncations.cloned().collect();
@@ -212,7 +199,7 @@ fn open<T>(table: Oid, shows_values: bool, work: impl FnOnce(Rc<HistoryReader>) 
 
 /// Returns the rows as of `at`, by reverting the later changes in memory. Omits rows for which that
 /// needs erased values, and warns about them at the end.
-pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Image> {
+pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = StoredJsonb> {
     let (instant, mut merge) = open(table, true, |reader| {
         reader.require_time();
         if !reader.has(Source::Old) || !reader.has(Source::New) && !reader.has(Source::Key) {
@@ -249,11 +236,8 @@ pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Im
             if key.is_none() {
                 erased += later.iter().filter(|change| change.existed).count() as i64;
             } else if later.first().map_or(live.is_some(), |first| first.existed) {
-                let mut replay = Replay::new(&reader, version);
-                replay.fill_from_later(later, None, || live.map(|row| row.values));
-                if replay.has(&names) {
-                    replay.values.retain(|name, _| names.contains(name));
-                    return Some(replay.values);
+                if let Some(row) = row_before(&reader, version, &names, later, live) {
+                    return Some(row);
                 }
                 erased += 1;
             }
@@ -265,6 +249,45 @@ pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Im
         }
         None
     })
+}
+
+/// Returns the columns `names` of a row before its `later` changes, or `None` if a value was erased.
+fn row_before(
+    reader: &HistoryReader,
+    version: usize,
+    names: &[String],
+    later: &[LogEntry],
+    mut live: Option<LiveRow>,
+) -> Option<StoredJsonb> {
+    // Most of the time would go into printing and parsing the live row. The replay needs its values
+    // only to rename columns and to recognize secret settings.
+    let needs_live_values =
+        version != reader.timeline.columns.present() || !reader.settings.values.is_empty();
+    if later.is_empty() && !needs_live_values {
+        return live.map(|row| row.image);
+    }
+    let mut unparsed = None;
+    let mut replay = Replay::new(reader, version);
+    replay.fill_from_later(later, None, || {
+        if !needs_live_values {
+            unparsed = live.take();
+        }
+        live.map(|row| row.values())
+    });
+
+    let is_complete = match unparsed {
+        Some(_) => !replay.has_lost_any(names),
+        None => replay.has(names),
+    };
+    if !is_complete {
+        return None;
+    }
+    replay.values.retain(|name, _| names.contains(name));
+    let logged = StoredJsonb::parse(JsonbText(image::json(&replay.values)))?;
+    match unparsed {
+        Some(live) => Some(live.image.with_values_of(&logged)),
+        None => Some(logged),
+    }
 }
 
 /// Returns the columns of a column version that are still audited, under their names of that time.
@@ -332,7 +355,7 @@ pub const NOT_STARTED: &str = "the first entry of its recording is later";
 pub fn has_started(reader: &HistoryReader, at: TimestampWithTimeZone) -> bool {
     let breaks = &reader.timeline.breaks;
     let has_earlier = || {
-        let sql = reader.sql(statements::HAS_EARLIER, None);
+        let sql = reader.sql(statements::HAS_EARLIER);
         reader
             .log
             .with_text_settings(|| query::is_true(&sql, &[at.into()]))
@@ -409,18 +432,19 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
             let logged = has_values.then_some(replay.values);
 
             let columns: Vec<_> = match (live, logged) {
-                (Some(live), _) if !latest.exists => live.values.into_keys().collect(),
-                (Some(mut live), Some(logged)) => {
+                (Some(live), _) if !latest.exists => live.values().into_keys().collect(),
+                (Some(live), Some(logged)) => {
                     // Keep the columns that differ. A logged hash of the live value is no
                     // difference, and neither is a pseudonym that has replaced an erased person's
                     // id.
-                    live.values.retain(|name, now| {
+                    let mut values = live.values();
+                    values.retain(|name, now| {
                         let value = logged
                             .get(name)
                             .filter(|value| live.hashes.get(name) != Some(value));
                         value.is_some_and(|value| value != now && !order::has_pseudonym(value))
                     });
-                    live.values.into_keys().collect()
+                    values.into_keys().collect()
                 }
                 (None, Some(logged))
                     if has_key(&reader, &logged) && !removals.was_removed(latest, &logged) =>

@@ -66,7 +66,11 @@ fn members(text: &str) -> Option<Image> {
         let (name, behind) = rest.split_at(length(rest)?);
         let behind = behind.strip_prefix(": ")?;
         let (value, behind) = behind.split_at(length(behind)?);
-        image.insert(serde_json::from_str(name).ok()?, value.to_owned());
+        let name = match name.strip_circumfix('"', '"') {
+            Some(plain) if !plain.contains('\\') => plain.to_owned(),
+            _ => serde_json::from_str(name).ok()?,
+        };
+        image.insert(name, value.to_owned());
         match behind.strip_prefix(", ") {
             Some(next) => rest = next,
             None => return Some(image),
