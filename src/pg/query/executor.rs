@@ -11,7 +11,7 @@ use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{self, Datum, Oid, SPIExecuteOptions};
 use pgrx::spi::{self, Spi};
 use std::ffi::{CString, c_char};
-use std::ptr::null_mut;
+use std::ptr::{null, null_mut};
 
 /// SQL that can be run. The heading of [`crate::pg::query`] lists the kinds.
 pub trait Query {
@@ -136,6 +136,41 @@ impl Connection {
 pub fn execute_on_latest(sql: &str, arguments: &[DatumWithOid]) -> usize {
     let _path = context::apply(&[SAFE_SEARCH_PATH]);
     connect(|connection| connection.execute_unpinned_on_latest(sql, arguments))
+}
+
+/// Runs the commands of `work` as one statement: their AFTER triggers, and so the checks of foreign
+/// keys and of deferrable constraints, fire only after the last. A foreign key's cascade runs in
+/// the same way. `work` gets the function that runs a command, with the current search path.
+pub fn as_one_statement(work: impl FnOnce(&dyn Fn(&Connection, &str))) {
+    let execute = |_connected: &Connection, sql: &str| {
+        let sql = CString::new(sql).unwrap_or_default();
+        // SAFETY: SPI is connected, and its connection frees the plan. Without `fire_triggers`, the
+        // command adds its events to the query level that is opened below.
+        processed_rows(without_jit(|| unsafe {
+            let plan = pg_sys::SPI_prepare(sql.as_ptr(), 0, null_mut());
+            let snapshot = null_mut();
+            pg_sys::SPI_execute_snapshot(
+                plan,
+                null_mut(),
+                null(),
+                snapshot,
+                snapshot,
+                false,
+                false,
+                0,
+            )
+        }));
+    };
+
+    // The AFTER triggers fire under the statement's snapshot, which precedes all its commands.
+    let _snapshot = Snapshot::New.enter();
+    // SAFETY: the calls are paired, and the abort closes the level after an ERROR. Without an
+    // executor state, afterTriggerInvokeEvents creates and frees its own, as at a commit.
+    unsafe {
+        pg_sys::AfterTriggerBeginQuery();
+        work(&execute);
+        pg_sys::AfterTriggerEndQuery(null_mut());
+    }
 }
 
 // The next two functions are not generic, so that hundreds of callers share their code.

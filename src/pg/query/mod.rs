@@ -32,7 +32,7 @@ mod text;
 
 pub use cursor::Cursor;
 pub(super) use executor::parameter_list;
-pub use executor::{Connection, Query, connect, execute_on_latest};
+pub use executor::{Connection, Query, as_one_statement, connect, execute_on_latest};
 pub use record::Record;
 pub use repeated::{Repeated, keeping_plans};
 pub use snapshot::Snapshot;

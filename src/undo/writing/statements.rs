@@ -8,8 +8,9 @@
 use super::schedule::{self, Edge, UndoStep};
 use crate::engines::audit::Operation;
 use crate::pg::catalog::{ident_list, quote_ident};
-use crate::pg::query::{self, Repeated};
-use crate::pg::rows::argument_rows::with_argument_rows;
+use crate::pg::limited::in_scratch_memory;
+use crate::pg::query::{self, Connection, Repeated};
+use crate::pg::rows::argument_rows::{ArgumentRows, with_argument_rows};
 use crate::undo::model::packed_row::PackedRow;
 use crate::undo::model::target::UndoTarget;
 use crate::undo::model::unique_index::UniqueIndex;
@@ -167,56 +168,20 @@ fn parking_values(target: &UndoTarget, write: &UndoWrite, indexes: &[UniqueIndex
 }
 
 /// Runs the commands in order as one statement, so that foreign keys are checked only after the
-/// last. `undo_rows` spills to a temporary file if it is large.
+/// last. There is a command for each row if one unique column was shifted up and another one down,
+/// so they cannot be the parts of a WITH, each of which would need half a megabyte.
 pub fn run(commands: &[UndoCommand]) {
-    let texts = commands
-        .iter()
-        .enumerate()
-        .map(|(position, command)| command.sql(position, commands.len()));
-    let sql = match &texts.collect::<Vec<_>>()[..] {
-        [] => return,
-        [one] => one.clone(),
-        texts => {
-            let named = texts
-                .iter()
-                .enumerate()
-                .map(|(position, text)| format!("part{position} AS ({text} RETURNING 1)"));
-            let named = named.collect::<Vec<_>>().join(", ");
-            format!(
-                "WITH {named} SELECT pg_catalog.count(*) FROM part{}",
-                texts.len() - 1
-            )
-        }
-    };
-
-    with_argument_rows(
-        &[pg_sys::INT4OID, pg_sys::TEXTOID, pg_sys::TEXTOID],
-        |rows| {
-            for (position, command) in (0_i32..).zip(commands) {
-                let target = command.target;
-                for batch in command.rows.chunks(100) {
-                    pgrx::check_for_interrupts();
-                    // Open an SPI connection for each batch of rows, because closing it frees the
-                    // `text` values that were allocated for them.
-                    query::connect(|_| {
-                        for (key, values) in batch {
-                            rows.add(&[
-                                position.into(),
-                                target.encode(key, &target.key).into(),
-                                target.encode(values, &command.columns).into(),
-                            ]);
-                        }
-                    });
-                }
+    match commands {
+        [] => (),
+        [command] => command.with_rows(|connection, sql| {
+            connection.execute(Repeated::new(sql, command.rows.len()).unpinned(), &[]);
+        }),
+        _ => query::as_one_statement(|execute| {
+            for command in commands {
+                command.with_rows(execute);
             }
-
-            query::connect(|connection| {
-                rows.register(connection, c"undo_rows");
-                let query = Repeated::new(&sql, rows.count() as usize).unpinned();
-                connection.execute(query, &[])
-            });
-        },
-    );
+        }),
+    }
 }
 
 impl<'a> UndoCommand<'a> {
@@ -230,28 +195,36 @@ impl<'a> UndoCommand<'a> {
         }
     }
 
-    /// Returns the SQL of the command at the zero-based `position`, in a statement with a total of
-    /// `commands` commands.
-    fn sql(&self, position: usize, commands: usize) -> String {
+    /// Passes the command's SQL to `execute`, with a connection in which it can read `undo_rows`.
+    /// That relation spills to a temporary file if it is large.
+    fn with_rows(&self, execute: impl FnOnce(&Connection, &str)) {
+        let target = self.target;
+        let fill_and_execute = |rows: &ArgumentRows| {
+            for batch in self.rows.chunks(100) {
+                pgrx::check_for_interrupts();
+                in_scratch_memory(|| {
+                    for (key, values) in batch {
+                        rows.add(&[
+                            target.encode(key, &target.key).into(),
+                            target.encode(values, &self.columns).into(),
+                        ]);
+                    }
+                });
+            }
+
+            query::connect(|connection| {
+                rows.register(connection, c"undo_rows");
+                execute(connection, &self.sql());
+            });
+        };
+        in_scratch_memory(|| with_argument_rows(&[pg_sys::TEXTOID; 2], fill_and_execute));
+    }
+
+    fn sql(&self) -> String {
         let UndoCommand {
             target, columns, ..
         } = self;
         let table = &target.name;
-
-        // `p1` is the position of a row's command. Omit the filter for a single command, because
-        // the planner assumes that it is selective, and would plan for far too few rows.
-        let rows = match commands {
-            1 => "(SELECT p2, p3 FROM undo_rows)".to_owned(),
-            _ => {
-                format!("(SELECT p2, p3 FROM undo_rows WHERE p1 OPERATOR(pg_catalog.=) {position})")
-            }
-        };
-
-        // PostgreSQL runs data-modifying CTEs in no fixed order. Counting the result of the
-        // previous command forces that one to finish first.
-        let is_due = position.checked_sub(1).map_or("true".to_owned(), |before| {
-            format!("(SELECT pg_catalog.count(*) FROM part{before}) IS NOT NULL")
-        });
 
         let value = |name: &String| {
             let column = &target.columns[name];
@@ -265,19 +238,19 @@ impl<'a> UndoCommand<'a> {
         };
         let names = ident_list(columns.iter());
         let news = columns.iter().map(value).collect::<Vec<_>>().join(", ");
-        let keys = target.keys(&rows);
+        let keys = target.keys("undo_rows");
         let values = target.record(r#"k."audit rest""#, "v", columns);
         let has_key = target.has_key();
 
         match self.operation {
             Operation::Insert => format!(
                 r#"INSERT INTO {table} ({names}) OVERRIDING SYSTEM VALUE
-                   SELECT {news} FROM {rows} k (key, "audit rest"), {values} WHERE {is_due}"#
+                   SELECT {news} FROM undo_rows k (key, "audit rest"), {values}"#
             ),
             Operation::Update => format!(
-                "UPDATE {table} r SET ({names}) = ROW({news}) FROM {keys}, {values} WHERE {has_key} AND {is_due}"
+                "UPDATE {table} r SET ({names}) = ROW({news}) FROM {keys}, {values} WHERE {has_key}"
             ),
-            _ => format!("DELETE FROM {table} r USING {keys} WHERE {has_key} AND {is_due}"),
+            _ => format!("DELETE FROM {table} r USING {keys} WHERE {has_key}"),
         }
     }
 }
