@@ -7,15 +7,18 @@
 use super::check_for_interrupts;
 use crate::engines::audit::image::{self, Image};
 use crate::engines::audit::key;
+use std::sync::Arc;
 
 /// Column names with their values as JSON text, sorted by name. The same data takes about five
 /// times as much memory in an [`Image`], which is a map of strings.
+///
+/// Clones share their memory. Unlike an empty `Rc`, an empty `Arc` needs no allocation.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct PackedRow {
-    text: Box<str>,
+    text: Arc<str>,
     /// For each column, the byte offsets in `text` of its name, of its value, and of the value's
     /// end.
-    spans: Box<[[u32; 3]]>,
+    spans: Arc<[[u32; 3]]>,
 }
 
 /// Of several values for one name, the last one counts.
@@ -33,6 +36,9 @@ impl PackedRow {
     /// Of several values for one name, the first one counts.
     fn pack(mut pairs: Vec<(&str, &str)>) -> PackedRow {
         check_for_interrupts();
+        if pairs.is_empty() {
+            return PackedRow::default();
+        }
         pairs.sort_by_key(|(name, _)| *name);
         pairs.dedup_by_key(|(name, _)| *name);
 

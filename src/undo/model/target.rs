@@ -561,7 +561,9 @@ impl UndoTarget {
     ) -> Vec<Option<PackedRow>> {
         let mut rows = vec![None; keys.len()];
         self.each_image(keys, columns, lock, &mut |index, row| {
-            rows[index] = Some(row)
+            // An undo passes the logged rows as keys. Share the memory of those that are unchanged.
+            let logged = keys[index];
+            rows[index] = Some(if row == *logged { logged.clone() } else { row })
         });
         rows
     }

@@ -8,6 +8,7 @@ use super::write::UndoWrite;
 use crate::engines::audit::images::ImageColumn;
 use crate::engines::audit::in_entry_format;
 use crate::pg::catalog;
+use crate::pg::limited::in_scratch_memory;
 use crate::pg::query::{self, Repeated};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use std::collections::{BTreeSet, HashSet};
@@ -120,7 +121,9 @@ impl UniqueIndex {
             })
         };
         // If an index's expression fails for a logged value, leave that error to the real write.
-        let _ = attempt_unless_locked(|| in_entry_format(target.table.owner, find));
+        let _ = attempt_unless_locked(|| {
+            in_entry_format(target.table.owner, || in_scratch_memory(find))
+        });
         found
     }
 }

@@ -77,7 +77,12 @@ impl Tallies {
         let index = match holders.iter().rposition(fits) {
             Some(found) => holders.remove(found),
             None => {
-                self.rows.push(RowTally::default());
+                // Most rows have one entry. A growing vector would begin with room for four images.
+                let images = Vec::with_capacity(old.iter().chain(&new).count());
+                self.rows.push(RowTally {
+                    images,
+                    ..RowTally::default()
+                });
                 self.rows.len() - 1
             }
         };

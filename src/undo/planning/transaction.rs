@@ -262,7 +262,11 @@ impl<'a> Undo<'a> {
                 self.refuse_duplicates(&target, &writes);
             }
 
-            plan.writes.extend(writes);
+            if plan.writes.is_empty() {
+                plan.writes = writes;
+            } else {
+                plan.writes.extend(writes);
+            }
             plan.targets.push(target);
             planned_tables.push(planned);
         }

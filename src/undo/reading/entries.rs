@@ -14,8 +14,8 @@ use crate::engines::audit::{KeyType, OpenLog, Operation, Source};
 use crate::error::{self, undo as errors};
 use crate::pg::catalog;
 use crate::pg::context::with_standard_sql;
-use crate::pg::limited::{MB, require_free_memory};
-use crate::pg::query::{self, Query, Repeated, Unpinned};
+use crate::pg::limited::{MB, in_scratch_memory, require_free_memory};
+use crate::pg::query::{self, Query, Record, Repeated, Unpinned};
 use crate::pg::transaction::{self, subtransaction::attempt_unless_locked};
 use crate::pg::utf8::Utf8;
 use crate::text::template;
@@ -183,7 +183,7 @@ SELECT <facts>, <old>, <new> FROM ONLY <log> l WHERE <key> = ANY ($1) AND <opera
 
 const OF_ROWS: &str = "
 SELECT <facts>, r.before, r.after FROM ONLY <log> l <join_rows>
-WHERE (<key> = ANY ($1) OR <had_key> OR <lacks_key>) AND (greatest(<happened_at>, <time>) >= $2) IS NOT FALSE AND ";
+WHERE (<key> = ANY ($1) OR <had_key> OR $3 AND <lacks_key>) AND (greatest(<happened_at>, <time>) >= $2) IS NOT FALSE AND ";
 
 const SINCE: &str = "
 SELECT <facts>, r.before, r.after FROM ONLY <log> l <join_rows>
@@ -434,26 +434,46 @@ pub fn each_of_table(
     // The given `layout` omits the log's column for a row's previous key, so build a complete one.
     let mappings = table.recording.iter().map(|one| one.mapping.clone());
     let layout = &EntryLayout::new(layout.log.clone(), mappings.collect());
-    let had_key = match layout.find(&[Source::OldKey]) {
+    let old_key = layout.find(&[Source::OldKey]);
+    let had_key = match old_key {
         _ if keys.is_none() => "true",
         Some(_) => "<old_key> = ANY ($1)",
-        None => "<operation>::text = 'UPDATE'",
+        None => "$3 AND <operation>::text = 'UPDATE'",
     };
 
     let sql = layout.sql(&OF_ROWS.replace("<had_key>", had_key)) + &layout.is_named(&table.aliases);
     let keys_by_id = keys.map_or_else(HashMap::new, |keys| record_ids(table.oid, keys));
-    let ids: Vec<_> = keys_by_id.keys().cloned().collect();
-    layout.log.owner_switch().run(|| {
-        query::for_each(&sql, &[ids.into(), timestamp(since).into()], |row| {
+    let mut ids: Vec<_> = keys_by_id.keys().map(String::as_str).collect();
+    ids.sort_unstable();
+
+    // The planner needs a kilobyte for each element of $1, so many keys are searched in batches.
+    // They are few, because each of them scans a log that has no index on the key.
+    let size = ids.len().div_ceil(4).max(1000);
+    for start in (0..ids.len().max(1)).step_by(size) {
+        let (earlier, rest) = ids.split_at(start);
+        // The first batch also finds the entries that may concern any row.
+        let was_found = |entry: &UndoEntry| {
+            let mut own = entry.key.iter().chain(&entry.former_key);
+            entry.key.is_none()
+                || old_key.is_none() && entry.origin.word.as_deref() == Some("UPDATE")
+                || own.any(|id| earlier.binary_search(&id.as_str()).is_ok())
+        };
+        let read = |row: &Record| {
             let mut entry = LogEntry::read(layout, row, PackedRow::parse);
-            if entry.origin.among(&table.aliases).is_some() {
+            if entry.origin.among(&table.aliases).is_some() && (start == 0 || !was_found(&entry)) {
                 entry.key = entry
                     .key
                     .map(|id| keys_by_id.get(&id).cloned().unwrap_or(id));
                 take(entry);
             }
-        })
-    });
+        };
+        in_scratch_memory(|| {
+            let batch = rest[..size.min(rest.len())].to_vec();
+            let arguments = [batch.into(), timestamp(since).into(), (start == 0).into()];
+            let as_owner = layout.log.owner_switch();
+            as_owner.run(|| query::for_each(&sql, &arguments, read));
+        });
+    }
 }
 
 /// Calls `take` for each changed row of the `tables` from `start` on, oldest first, with its table

@@ -9,7 +9,8 @@ use super::entries::{EntryPosition, UndoEntry};
 use super::log_tables;
 use crate::engines::audit::layout::EntryLayout;
 use crate::pg::catalog::constraints;
-use crate::pg::query::{self, Unpinned};
+use crate::pg::limited::in_scratch_memory;
+use crate::pg::query::{self, Record, Unpinned};
 use crate::undo::model::packed_row::PackedRow;
 use crate::undo::model::stay::{Stay, StayCause, address_of};
 use pgrx::pg_sys::Oid;
@@ -141,14 +142,20 @@ impl ResponsibleEntries {
 
         let ids: HashSet<_> = self.latest.values().map(|one| one.id.as_str()).collect();
         let ids: Vec<_> = ids.into_iter().collect();
-        query::for_each(Unpinned(&sql), &[ids.into()], |row| {
+        let mut add = |row: &Record| {
             let entry = ResponsibleEntry {
                 id: row.text(1).unwrap_or_default(),
                 actor: row.text(2),
                 context: row.text(3),
             };
             self.visible.insert(entry.id.clone(), Rc::new(entry));
-        });
+        };
+        // The planner needs memory for each element of the array.
+        for batch in ids.chunks(1000) {
+            in_scratch_memory(|| {
+                query::for_each(Unpinned(&sql), &[batch.to_vec().into()], &mut add)
+            });
+        }
     }
 }
 

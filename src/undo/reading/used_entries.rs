@@ -14,7 +14,8 @@ use crate::undo::guards;
 use pgrx::pg_sys::TransactionId;
 use std::collections::HashMap;
 
-const BATCH_SIZE: usize = 10_000;
+/// The planner needs more than half a kilobyte for each id in a batch.
+const BATCH_SIZE: usize = 1_000;
 
 /// Returns the transaction that wrote the current version of each entry in $1.
 const WRITERS: &str = "

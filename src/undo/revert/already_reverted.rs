@@ -50,16 +50,20 @@ impl RevertedRows {
         }
 
         let mut reverted = Vec::new();
-        for (write, state) in std::mem::take(&mut plan.writes).into_iter().zip(states) {
-            match state {
-                RowState::NotReverted => plan.writes.push(write),
-                RowState::Reverted => reverted.push(write),
-                RowState::LacksReference(update) => {
-                    reverted.push(write);
-                    plan.writes.push(*update);
-                }
+        let remaining = |(write, state)| match state {
+            RowState::NotReverted => Some(write),
+            RowState::Reverted => {
+                reverted.push(write);
+                None
             }
-        }
+            RowState::LacksReference(update) => {
+                reverted.push(write);
+                Some(*update)
+            }
+        };
+        // Unlike a loop, `collect` reuses the memory of the vector.
+        let writes = std::mem::take(&mut plan.writes).into_iter();
+        plan.writes = writes.zip(states).filter_map(remaining).collect();
         reverted
     }
 

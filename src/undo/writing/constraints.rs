@@ -6,6 +6,7 @@
 use super::schedule::{Edge, EdgeKind};
 use crate::engines::audit::{Operation, in_entry_format};
 use crate::pg::catalog::constraints::KeyAction;
+use crate::pg::limited::in_scratch_memory;
 use crate::pg::query;
 use crate::undo::model::foreign_key::TargetForeignKey;
 use crate::undo::model::packed_row::PackedRow;
@@ -140,11 +141,11 @@ impl UniqueIndex {
         } else {
             EdgeKind::Unique
         };
-        let arguments = [
-            before.collect::<Vec<_>>().into(),
-            after.collect::<Vec<_>>().into(),
-        ];
-        in_entry_format(target.table.owner, || {
+        let find = || {
+            let arguments = [
+                before.collect::<Vec<_>>().into(),
+                after.collect::<Vec<_>>().into(),
+            ];
             query::for_each(&sql, &arguments, |row| {
                 let [first, then] = [(&freeing, 1), (&taking, 2)]
                     .map(|(all, column)| all[row.value::<i64>(column) as usize - 1]);
@@ -152,6 +153,7 @@ impl UniqueIndex {
                     edges.push(Edge { first, then, kind });
                 }
             })
-        });
+        };
+        in_scratch_memory(|| in_entry_format(target.table.owner, find));
     }
 }

@@ -61,11 +61,8 @@ pub fn erase(logged: &LoggedTable, id: &str, period: RangeInclusive<i64>) {
              WHERE <entry_id> = ANY ($1::<id_type>[]) AND <happened_at> BETWEEN $2 AND $3",
         );
         let [start, end] = [period.start(), period.end()].map(|at| timestamp(Some(*at)));
-        let entries = query::values(&sql, &[entries.into(), start.into(), end.into()]);
-        let chosen = ErasureSubjects::Chosen {
-            records: [(actor.clone(), entries.into_iter().collect())].into(),
-            table: None,
-        };
-        erase_subjects(log, &chosen);
+        let entries = query::values::<String>(&sql, &[entries.into(), start.into(), end.into()]);
+        let records = [(actor.clone(), entries)];
+        erase_subjects(log, &ErasureSubjects::chosen(records, None));
     });
 }

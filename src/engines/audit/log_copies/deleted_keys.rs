@@ -17,7 +17,6 @@ use crate::pg::limited::{MB, in_scratch_memory, require_free_memory};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Cursor, Record};
 use pgrx::pg_sys::Oid;
-use std::collections::{BTreeMap, BTreeSet};
 
 const BATCH_SIZE: u32 = 100_000;
 
@@ -132,22 +131,13 @@ impl LogScan<'_> {
         entries: impl Iterator<Item = (&'e str, &'e str)>,
     ) -> Vec<(String, bool)> {
         let (_, logged) = self.0[index];
-        let mut records = BTreeMap::<_, BTreeSet<_>>::new();
-        for (key, entry) in entries {
-            records
-                .entry(personal::record(key))
-                .or_default()
-                .insert(entry.to_owned());
-        }
-        if records.is_empty() {
+        let records = entries.map(|(key, entry)| (personal::record(key), [entry.to_owned()]));
+        let subjects = ErasureSubjects::chosen(records, None);
+        if subjects.names().is_empty() {
             return Vec::new();
         }
 
         let is_of_table = &format!("{} = {index}", self.table_index());
-        let subjects = ErasureSubjects::Chosen {
-            records,
-            table: None,
-        };
         let mut seals = as_owner(logged.role, || {
             preferring_indexes(|| subjects.seals(&logged.layout.log))
         });

@@ -8,15 +8,16 @@ use crate::engines::audit::history::{live_row, order};
 use crate::engines::audit::log::personal;
 use crate::engines::audit::log::removal::erase::erase_subjects;
 use crate::engines::audit::log::removal::subjects::ErasureSubjects;
+use crate::engines::audit::log::sealing::unsealed::BATCH_SIZE;
 use crate::engines::audit::reading::entry::LogEntry;
 use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::source::Source;
 use crate::pg::catalog;
 use crate::pg::context::preferring_indexes;
-use crate::pg::limited::MemoryGrowth;
+use crate::pg::limited::{MemoryGrowth, in_scratch_memory, release_freed_memory};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::query::{self, Record};
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::HashMap;
 
 /// The estimated memory for one loaded entry, excluding its logged values. Searches add it up to
 /// check that enough memory is free.
@@ -152,9 +153,8 @@ pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<LogEnt
         }
         found.entry(key).or_default().push(entry);
     };
-    as_owner(logged.role, || {
-        preferring_indexes(|| query::for_each(&sql, &[keys.to_vec().into()], add))
-    });
+    let find = || query::for_each(&sql, &[keys.to_vec().into()], add);
+    in_scratch_memory(|| as_owner(logged.role, || preferring_indexes(find)));
 
     for (key, entries) in &mut found {
         order::sort_as_logged(&logged.layout.log, entries);
@@ -185,11 +185,8 @@ pub fn live_rows(
     let columns = columns.iter().map(|key| &key.column);
     let present = columns.clone().filter(|column| column.at == NOW);
     let mut rows = HashMap::new();
-    for (key, row) in live::rows(
-        table,
-        keys,
-        present.map(|column| column.name.clone()).collect(),
-    ) {
+    let names = present.map(|column| column.name.clone()).collect();
+    live::each_row(table, keys, names, |key, row| {
         let values = columns.clone().map(|column| {
             if column.at == NOW {
                 row.get(&column.name)
@@ -198,35 +195,46 @@ pub fn live_rows(
             }
         });
         rows.insert(key, values.map(|json| Some(text(json?))).collect());
-    }
+    });
     rows
 }
 
-/// Erases the logged values in the given entries. `rows` maps each row's key to its entries' ids.
+/// Erases the logged values in the given entries. `rows` has rows' keys with their entries' ids.
 /// Returns the number of erased entries, and of those that still have values, for example because
 /// they were logged without `erasable => true`.
-pub fn erase(logged: &LoggedTable, rows: &BTreeMap<String, BTreeSet<String>>) -> (i64, i64) {
+pub fn erase(
+    logged: &LoggedTable,
+    rows: impl IntoIterator<Item = (String, impl IntoIterator<Item = String>)>,
+) -> (i64, i64) {
     let log = &logged.layout.log;
     as_owner(logged.role, || {
         catalog::require_own_table(log.table);
         let records = rows
-            .iter()
-            .map(|(key, entries)| (personal::record(key), entries.clone()));
-        let chosen = ErasureSubjects::Chosen {
-            records: records.collect(),
-            table: Some(logged.entries()),
-        };
+            .into_iter()
+            .map(|(key, entries)| (personal::record(&key), entries));
+        let chosen = ErasureSubjects::chosen(records, Some(logged.entries()));
         let erased = erase_subjects(log, &chosen);
 
-        let kept = format!(
+        let sql = format!(
             "SELECT count(*) FROM ONLY {} l WHERE {} = ANY ($1::{}[]) AND ({})",
             log.name(),
             log.key(),
             log.key_type().sql(),
             logged.has_values()
         );
-        let entries: Vec<_> = rows.values().flatten().cloned().collect();
-        let kept = preferring_indexes(|| query::values::<i64>(&kept, &[entries.into()]));
-        (erased, kept.into_iter().sum())
+        // The planner needs memory for each element of the array.
+        let mut kept = 0;
+        for batch in chosen.chosen_entries().chunks(BATCH_SIZE) {
+            in_scratch_memory(|| {
+                let count = || query::value::<i64>(&sql, &[batch.to_vec().into()]);
+                kept += preferring_indexes(count).unwrap_or(0);
+            });
+        }
+        // The commit needs several copies of the erasure record, which lists each entry.
+        drop(chosen);
+        if erased > BATCH_SIZE as i64 {
+            release_freed_memory();
+        }
+        (erased, kept)
     })
 }

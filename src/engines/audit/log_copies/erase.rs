@@ -204,7 +204,7 @@ pub fn erase_records(
         let (erased, kept) = erase(reader, &records, is_chosen);
         sum = (sum.0 + erased, sum.1 + kept + last.uncertain.len() as i64);
         if !earlier.is_empty() {
-            let (erased, kept) = entries::erase(&logged, &earlier);
+            let (erased, kept) = entries::erase(&logged, earlier);
             sum = (sum.0 + erased, sum.1 + kept);
         }
     }
@@ -319,7 +319,7 @@ fn erase(
         }
 
         let table = Some(LoggedTable::of(reader.clone()).entries());
-        let erased = erase_subjects(log, &ErasureSubjects::Chosen { records, table });
+        let erased = erase_subjects(log, &ErasureSubjects::chosen(records, table));
 
         let changes = rows.iter().flat_map(AuditedRow::unparsed_changes);
         let changes = changes.filter(|change| is_chosen(&change.id));

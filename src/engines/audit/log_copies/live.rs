@@ -8,6 +8,7 @@ use crate::engines::audit::reading::image::Image;
 use crate::engines::audit::reading::key::{equals_sql, hashed_if, stored_sql};
 use crate::engines::audit::spec::key_columns;
 use crate::pg::catalog::quote_ident;
+use crate::pg::limited::in_scratch_memory;
 use crate::pg::query::{self, Record};
 use crate::pg::transaction::subtransaction::{attempt, is_about_values};
 use pgrx::pg_sys::{self, Oid};
@@ -15,12 +16,25 @@ use std::collections::HashMap;
 
 /// Returns the JSON values of `columns` for each of `keys` that still has a row in the table.
 /// Columns that no longer exist are omitted.
-pub fn rows(table: &Table, keys: &[String], mut columns: Vec<String>) -> HashMap<String, Image> {
+pub fn rows(table: &Table, keys: &[String], columns: Vec<String>) -> HashMap<String, Image> {
+    let mut rows = HashMap::new();
+    each_row(table, keys, columns, |key, row| {
+        rows.insert(key, row);
+    });
+    rows
+}
+
+/// Works like [`rows`], but passes each key and its row to `take`, possibly more than once.
+pub fn each_row(
+    table: &Table,
+    keys: &[String],
+    mut columns: Vec<String>,
+    mut take: impl FnMut(String, Image),
+) {
     columns.retain(|name| table.column(name).is_some());
     let values = columns
         .iter()
         .map(|name| format!(", to_jsonb(t.{})::text", quote_ident(name)));
-    let mut rows = HashMap::new();
     join(
         table,
         &key_columns(table.oid),
@@ -29,13 +43,12 @@ pub fn rows(table: &Table, keys: &[String], mut columns: Vec<String>) -> HashMap
         &mut |index, row| {
             let values =
                 (2..2 + columns.len()).map(|column| row.text(column).unwrap_or("null".to_owned()));
-            rows.insert(
+            take(
                 keys[index].clone(),
                 columns.iter().cloned().zip(values).collect(),
             );
         },
     );
-    rows
 }
 
 /// Checks for each of `keys` whether the table has a row with that value in `columns`.
@@ -111,7 +124,7 @@ fn join(
             Ok(()) => (),
         }
     };
-    in_entry_format(table.owner, look_up);
+    in_scratch_memory(|| in_entry_format(table.owner, look_up));
 }
 
 /// Cheaply rejects most keys that cannot have these types, such as a logged `42` after the primary

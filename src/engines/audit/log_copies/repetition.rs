@@ -60,7 +60,7 @@ fn erase_later_entries(rows: &ErasedRows) {
         if logged.postpones_erasure() {
             postponed::refuse(&logged.layout.log);
         }
-        entries::erase(&logged, &chosen);
+        entries::erase(&logged, chosen);
     }
 }
 

@@ -1,11 +1,15 @@
 //! Collects the audit log entries of one table that an erasure will erase, and those that it
 //! reports as retained.
 
+use super::discovery::Discovery;
+use super::logged_rows::LoggedRows;
 use super::row_history::HistoryVersion;
+use crate::engines::person::map::case::ErasureScope;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The ids of entries, by their log's index in `LoggedRows::logs` and then by their row's key.
-type EntryIds = BTreeMap<usize, BTreeMap<String, BTreeSet<String>>>;
+/// Pairs of a row's key and an entry's id, by their log's index in `LoggedRows::logs`. A set of ids
+/// for each row would take three times as much memory.
+type EntryIds = BTreeMap<usize, BTreeSet<(Box<str>, Box<str>)>>;
 
 #[derive(Default)]
 pub struct ChosenEntries {
@@ -32,6 +36,28 @@ impl ChosenEntries {
         insert(&mut self.retained, key, with_values);
     }
 
+    /// Adds the entries that are retained because a link erases only deleted rows: those of the
+    /// live items of the person's orders, and of their shared posts. `erase_person` reports them as
+    /// `kept`.
+    pub fn add_retained_of_live_rows(&mut self, discovery: &Discovery, rows: &LoggedRows) {
+        let own = discovery
+            .logged_links()
+            .filter(|(_, link, _)| link.table.name == rows.table.name);
+        let withheld = own.filter(|(_, link, _)| {
+            (link.parent.is_some() || link.entry.is_shared())
+                && link.erasure_scope() == ErasureScope::Deleted
+                && !link.is_acting()
+        });
+        let keys: BTreeSet<_> = withheld
+            .flat_map(|(link_index, ..)| &discovery.found[link_index].live)
+            .collect();
+        for key in keys {
+            if let Some(history) = rows.histories(key).last() {
+                self.add_retained(key, &history.versions);
+            }
+        }
+    }
+
     /// Checks whether one of a row's entries still has values, and was not chosen for erasure.
     pub fn retains_any(&self, key: &str, versions: &[HistoryVersion]) -> bool {
         versions.iter().any(|version| match &version.entry {
@@ -43,17 +69,16 @@ impl ChosenEntries {
     /// Counts the retained entries that `erase_person` reports as `kept`.
     pub fn count_reported(&self) -> i64 {
         let mut count = 0;
-        for (log, rows) in &self.retained {
-            for (key, ids) in rows {
-                count += ids.iter().filter(|id| !self.has(*log, key, id)).count() as i64;
-            }
+        for (log, entries) in &self.retained {
+            let unchosen = entries.iter().filter(|(key, id)| !self.has(*log, key, id));
+            count += unchosen.count() as i64;
         }
         count
     }
 
     fn has(&self, log: usize, key: &str, id: &str) -> bool {
-        let ids = self.by_log.get(&log).and_then(|rows| rows.get(key));
-        ids.is_some_and(|ids| ids.contains(id))
+        let entries = self.by_log.get(&log);
+        entries.is_some_and(|entries| entries.contains(&(key.into(), id.into())))
     }
 }
 
@@ -64,9 +89,8 @@ fn insert<'a>(
 ) {
     for version in versions {
         if let Some((log, id)) = &version.entry {
-            let rows = all.entry(*log).or_default();
-            let ids = rows.entry(version.key_or(key).to_owned()).or_default();
-            ids.insert(id.clone());
+            let entries = all.entry(*log).or_default();
+            entries.insert((version.key_or(key).into(), id.as_str().into()));
         }
     }
 }

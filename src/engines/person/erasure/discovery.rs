@@ -29,6 +29,7 @@ use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use pgrx::datum::TimestampWithTimeZone;
 use pgrx::pg_sys::{self, Oid};
 use pgrx::{PgLogLevel, PgSqlErrorCode};
+use std::borrow::Cow;
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -287,8 +288,8 @@ impl<'a> Discovery<'a> {
 
     /// Adds the other spellings that the log has for the visit's values. A foreign key to a
     /// `citext` column can have `Ada` for `ada`, and a `char(n)` column is logged with its padding.
-    fn with_equal_values<'v>(&mut self, visit: &Visit<'v>) -> Visit<'v> {
-        let mut visit = visit.clone();
+    fn with_equal_values<'r, 'v>(&mut self, visit: &'r Visit<'v>) -> Cow<'r, Visit<'v>> {
+        let mut visit = Cow::Borrowed(visit);
         let link = visit.link;
         let own = link
             .table
@@ -309,6 +310,7 @@ impl<'a> Discovery<'a> {
                 let spellings = &mut self.found[visit.link_index].spellings;
                 spellings.extend(equal.iter().map(|text| vec![text.clone()]));
                 visit
+                    .to_mut()
                     .values
                     .extend(equal.into_iter().map(|text| vec![text]));
             }
@@ -335,14 +337,15 @@ impl<'a> Discovery<'a> {
     }
 
     /// Returns for each visit the keys of the rows whose entries have one of its values.
-    fn candidates(&self, visits: &[Visit]) -> Vec<BTreeSet<String>> {
-        let written = |visit: &Visit| self.written_keys(visit.link_index, &visit.values);
+    fn candidates(&self, visits: &[Cow<Visit>]) -> Vec<BTreeSet<String>> {
+        let written = |visit: &Cow<Visit>| self.written_keys(visit.link_index, &visit.values);
         if let Some(keys) = visits.iter().map(written).collect() {
             return keys;
         }
 
         let wanted: Vec<_> = visits
             .iter()
+            .map(AsRef::as_ref)
             .map(|Visit { link, values, .. }| EntrySearch {
                 logs: self
                     .tables
@@ -491,12 +494,21 @@ impl<'a> Discovery<'a> {
 
         let found = &mut self.found[visit.link_index];
         found.spellings.extend(spellings);
-        found.to_erase.extend(seen);
+        add_all(&mut found.to_erase, seen);
         if !visit.is_below_other_party || self.reason == Reason::Verification {
-            found.keys.extend(keys);
-            found.live.extend(live);
+            add_all(&mut found.keys, keys);
+            add_all(&mut found.live, live);
         }
         referenced
+    }
+}
+
+/// Works like `extend`, which would leave the nodes of a new set half empty.
+fn add_all<T: Ord>(set: &mut BTreeSet<T>, items: BTreeSet<T>) {
+    if set.is_empty() {
+        *set = items.into_iter().collect();
+    } else {
+        set.extend(items);
     }
 }
 

@@ -522,9 +522,10 @@ impl LoggedRows {
 
         histories.push(history);
         histories.retain(|history| !history.versions.is_empty());
-        histories
-            .iter_mut()
-            .for_each(|history| history.fill(&self.columns));
+        for history in &mut histories {
+            history.fill(&self.columns);
+            history.versions.shrink_to_fit();
+        }
         histories
     }
 }

@@ -22,7 +22,7 @@ pub struct HistoryVersion {
     pub moment: i64,
     pub is_erased: bool,
     /// The old and the new value of each column, in the order of `LoggedRows::columns`.
-    pub(super) columns: Vec<[LoggedValue; 2]>,
+    pub(super) columns: Box<[[LoggedValue; 2]]>,
     /// Set for an entry with values, if the erasure looks for personal columns in its table.
     pub(super) fingerprints: Option<Box<EntryFingerprints>>,
 }
@@ -32,10 +32,12 @@ impl HistoryVersion {
     /// values is NULL or unknown.
     pub fn values(&self, indexes: &[usize]) -> [Option<LinkValue>; 2] {
         [0, 1].map(|side| {
-            indexes
-                .iter()
-                .map(|index| self.columns[*index][side].clone().flatten())
-                .collect()
+            // An erasure keeps one for each parent row, and `collect` would leave room for four.
+            let mut value = Vec::with_capacity(indexes.len());
+            for index in indexes {
+                value.push(self.columns[*index][side].clone().flatten()?);
+            }
+            Some(value)
         })
     }
 

@@ -25,6 +25,7 @@ use crate::engines::person::map::search::{
     self, LinkValue, Person, Referenced, ValuesByLink, Visit,
 };
 use crate::pg::catalog::lookup;
+use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::collections::{BTreeSet, HashMap};
 use std::ops::RangeInclusive;
@@ -96,7 +97,7 @@ pub fn is_visited(link: &Link) -> bool {
     has_staying_rows(link) && !link.lacks_answer() || former::is_dropped_personal_key(link)
 }
 
-impl StayingRows<'_> {
+impl<'a> StayingRows<'a> {
     /// Passes each staying row to `choose`, parents first. A row can be passed more than once.
     pub fn visit_all(mut self, mut choose: impl FnMut(StayingRow)) {
         let discovery = self.discovery;
@@ -130,14 +131,14 @@ impl StayingRows<'_> {
         };
 
         let (keys, live) = self.keys(visit, rows, !children.is_empty());
-        rows.read(&keys);
+        rows.read(keys.iter());
         let erased_whole = &discovery.found[visit.link_index].to_erase;
         let mut candidates = Vec::new();
         let always_personal = OnceCell::new();
         let condition = OnceCell::new();
-        for key in keys {
-            for (history_index, history) in rows.histories(&key).iter().enumerate() {
-                let is_live_match = history.status == RowStatus::Live && live.contains(&key);
+        for key in keys.iter() {
+            for (history_index, history) in rows.histories(key).iter().enumerate() {
+                let is_live_match = history.status == RowStatus::Live && live.contains(key);
                 let condition = condition.get_or_init(|| LinkCondition::of(link, rows));
                 if history.status == RowStatus::Unpaired
                     || erased_whole.contains(&(key.clone(), history_index))
@@ -146,7 +147,7 @@ impl StayingRows<'_> {
                     continue;
                 }
 
-                let time = self.own_time(visit.link_index, rows, &key, history_index);
+                let time = self.own_time(visit.link_index, rows, key, history_index);
                 for (place, child_index) in &children {
                     let columns = logged_rows::referenced(&discovery.links[*child_index]);
                     let last = history.values(&rows.column_indexes(&columns)).next_back();
@@ -219,17 +220,17 @@ impl StayingRows<'_> {
         visit: &Visit,
         rows: &LoggedRows,
         has_children: bool,
-    ) -> (BTreeSet<String>, BTreeSet<String>) {
+    ) -> (Cow<'a, BTreeSet<String>>, Cow<'a, BTreeSet<String>>) {
         let link = visit.link;
         let found = &self.discovery.found[visit.link_index];
         let (searched, of_staying_parents): (Vec<_>, Vec<_>) = (visit.values.iter().cloned())
             .partition(|value| self.searched[visit.link_index].contains(value));
 
-        let mut keys = BTreeSet::new();
-        let mut live = BTreeSet::new();
+        let mut keys = Cow::<BTreeSet<_>>::default();
+        let mut live = Cow::<BTreeSet<_>>::default();
         if !searched.is_empty() {
-            keys = found.keys.clone();
-            live = found.live.clone();
+            keys = Cow::Borrowed(&found.keys);
+            live = Cow::Borrowed(&found.live);
             // After a deletion, `discovery` has not read the live rows of a link that erases only
             // deleted rows. Read them now, because the log may not show the `user_id` of a comment
             // that is older than auditing. That is unnecessary if the person's row is gone and the
@@ -239,8 +240,8 @@ impl StayingRows<'_> {
                 && link.erasure_scope() == ErasureScope::Deleted
                 && (self.person_stays || link.action.is_none() || !link.is_direct())
             {
-                live = discovery::live_keys(link, &searched, rows);
-                keys.extend(live.iter().cloned());
+                live = Cow::Owned(discovery::live_keys(link, &searched, rows));
+                keys.to_mut().extend(live.iter().cloned());
             }
         }
 
@@ -256,14 +257,14 @@ impl StayingRows<'_> {
                 .discovery
                 .written_keys(visit.link_index, &of_staying_parents)
             {
-                keys.extend(written);
-                live.extend(children);
+                keys.to_mut().extend(written);
+                live.to_mut().extend(children);
                 return (keys, live);
             }
 
             let mut since = None;
             if has_children || columns.iter().any(|one| one.is_personal_for(link)) {
-                keys.extend(children.iter().cloned());
+                keys.to_mut().extend(children.iter().cloned());
             } else {
                 // No column of this table is always personal, so a row matters only if a removal
                 // has overwritten one of its values. Search the log by the live children's primary
@@ -280,8 +281,9 @@ impl StayingRows<'_> {
                     .flatten()
                     .and_then(|start| start.try_into().ok());
             }
-            keys.extend(log_search::keys(&[wanted], since).remove(0));
-            live.extend(children);
+            keys.to_mut()
+                .extend(log_search::keys(&[wanted], since).remove(0));
+            live.to_mut().extend(children);
         }
         (keys, live)
     }

@@ -36,7 +36,7 @@ use crate::pg::rows::spool::{Extent, Spool};
 use crate::pg::transaction::lock_waiters;
 use crate::state;
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 const MARK: &str = "
 INSERT INTO community_state.leftover_entry SELECT $1::regclass, unnest($2), $3
@@ -248,11 +248,8 @@ fn settle_in(
         each_saved(spool, &chosen, |batch| {
             growth.add(batch.len() * BYTES_PER_ERASURE);
             write_marks(UNMARK, &log, &batch, settlement);
-            let mut by_key = BTreeMap::<String, BTreeSet<String>>::new();
-            for one in batch {
-                by_key.entry(one.key).or_default().insert(one.entry);
-            }
-            settled += entries::erase(logged, &by_key).0;
+            let by_key = batch.into_iter().map(|one| (one.key, [one.entry]));
+            settled += entries::erase(logged, by_key).0;
         });
     }
     settled

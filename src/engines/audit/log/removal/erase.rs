@@ -22,7 +22,7 @@ use crate::error;
 use crate::pg::catalog::{quote_ident, quote_literal};
 use crate::pg::context::{message_start, with_settings};
 use crate::pg::library;
-use crate::pg::limited::MemoryGrowth;
+use crate::pg::limited::{MemoryGrowth, in_scratch_memory};
 use crate::pg::query::{self, snapshot};
 use crate::pg::transaction::{self};
 use pgrx::pg_sys::{Oid, TimestampTz};
@@ -91,7 +91,7 @@ fn erase_sealed(log: &Log, subjects: &ErasureSubjects) -> (i64, usize) {
     let mut growth = MemoryGrowth::default();
     for batch in chosen.chunks(BATCH_SIZE) {
         growth.add(batch.len() * BYTES_PER_ERASED_ENTRY);
-        unreadable += erase_batch(log, subjects, batch, &mut records);
+        in_scratch_memory(|| unreadable += erase_batch(log, subjects, batch, &mut records));
     }
 
     // An entry that was committed after the transaction's snapshot would keep its values. Raise an
@@ -100,22 +100,23 @@ fn erase_sealed(log: &Log, subjects: &ErasureSubjects) -> (i64, usize) {
         error::raise(error::audit::conflict(&log.name()));
     }
 
+    drop(visible);
     let mut count = 0;
     for (lane, record) in records {
         warn_of_hold(log);
         count += record.erased.len() as i64;
-        seal::at_commit(log, [seal::text_item(log, lane, argument::write(&record))]);
+        seal::at_commit(log, [seal::text_item(log, &lane, argument::write(&record))]);
     }
     (count, unreadable)
 }
 
 /// Locks `seals`, erases the subjects' values and salts, and adds their commitments to `records`,
 /// which has one erasure record per chain. Returns the number of unreadable seals.
-fn erase_batch<'a>(
+fn erase_batch(
     log: &Log,
     subjects: &ErasureSubjects,
-    seals: &[&'a FoundSeal],
-    records: &mut BTreeMap<&'a str, ErasureRecord>,
+    seals: &[&FoundSeal],
+    records: &mut BTreeMap<String, ErasureRecord>,
 ) -> usize {
     let chains: Vec<_> = seals.iter().map(|seal| seal.chain.as_str()).collect();
     let sequences: Vec<_> = seals.iter().map(|seal| seal.sequence).collect();
@@ -150,9 +151,10 @@ fn erase_batch<'a>(
         texts[index] = Some(argument::write(&entry.secrets));
         let pairs = entry.secrets.into_iter().zip(before);
         let changed = pairs.filter(|(after, before)| after != before);
-        let gone = changed.filter_map(|(after, _)| after.commitment).collect();
+        let mut gone: Vec<_> = changed.filter_map(|(after, _)| after.commitment).collect();
+        gone.shrink_to_fit();
         let record = records
-            .entry(&seals[index].chain)
+            .entry(seals[index].chain.clone())
             .or_insert_with(|| ErasureRecord {
                 by: note::role(),
                 erased: BTreeMap::new(),

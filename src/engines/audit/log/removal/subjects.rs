@@ -8,8 +8,9 @@
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::owner_indexes::OwnerSearch;
 use crate::engines::audit::log::personal::{self, Secret};
-use crate::pg::limited::MemoryGrowth;
-use crate::pg::query::{self, Query, Snapshot};
+use crate::engines::audit::log::sealing::unsealed::BATCH_SIZE;
+use crate::pg::limited::{MemoryGrowth, in_scratch_memory};
+use crate::pg::query::{self, Query, Record, Snapshot};
 use pgrx::datum::DatumWithOid;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,7 +30,8 @@ pub enum ErasureSubjects<'a> {
     /// Erases each audited row only from the entries whose ids are listed for it. The subject alone
     /// is ambiguous: `record:12` can be a row of `orders` or of `users`.
     Chosen {
-        records: BTreeMap<String, BTreeSet<String>>,
+        /// Each list is sorted. A `BTreeSet` would take 280 bytes for a row with one entry.
+        records: BTreeMap<String, Vec<String>>,
         /// `None` if entries that are newer than the transaction's snapshot do not matter.
         table: Option<TableEntries>,
     },
@@ -54,6 +56,37 @@ pub struct FoundSeal {
 }
 
 impl ErasureSubjects<'_> {
+    /// `entries` has subjects with ids of their entries. A subject may be listed several times.
+    pub fn chosen(
+        entries: impl IntoIterator<Item = (String, impl IntoIterator<Item = String>)>,
+        table: Option<TableEntries>,
+    ) -> ErasureSubjects<'static> {
+        let mut records = BTreeMap::<_, Vec<_>>::new();
+        for (subject, ids) in entries {
+            let known = records
+                .entry(subject)
+                .or_insert_with(|| Vec::with_capacity(1));
+            known.extend(ids);
+        }
+        for ids in records.values_mut() {
+            ids.sort_unstable();
+            ids.dedup();
+            ids.shrink_to_fit();
+        }
+        ErasureSubjects::Chosen { records, table }
+    }
+
+    /// Returns the sorted ids of the chosen entries.
+    pub fn chosen_entries(&self) -> Vec<&str> {
+        let ErasureSubjects::Chosen { records, .. } = self else {
+            return Vec::new();
+        };
+        let mut ids: Vec<_> = records.values().flatten().map(String::as_str).collect();
+        ids.sort_unstable();
+        ids.dedup();
+        ids
+    }
+
     pub fn names(&self) -> Vec<&str> {
         match self {
             ErasureSubjects::Everywhere(subject) => vec![subject],
@@ -65,7 +98,8 @@ impl ErasureSubjects<'_> {
         match self {
             ErasureSubjects::Everywhere(own) => *own == subject,
             ErasureSubjects::Chosen { records, .. } => {
-                records.get(subject).is_some_and(|ids| ids.contains(entry))
+                let ids = records.get(subject).map_or(&[][..], Vec::as_slice);
+                ids.binary_search_by_key(&entry, String::as_str).is_ok()
             }
         }
     }
@@ -83,17 +117,20 @@ impl ErasureSubjects<'_> {
         // Both queries have a separate plan for each order of magnitude. A plan for one subject in
         // a nearly empty log may read a whole index, and would do so again for each of many.
         let search = OwnerSearch::of(log);
+        let mut found = FoundSeals::default();
         if let ErasureSubjects::Chosen { records, .. } = self
             && let Some(statement) = &search.of_entries
         {
-            let mut subjects = Vec::new();
-            let mut entries = Vec::new();
+            let mut pairs = Vec::new();
             for (subject, ids) in records {
-                subjects.extend(ids.iter().map(|_| subject.as_str()));
-                entries.extend(ids.iter().map(String::as_str));
+                pairs.extend(ids.iter().map(|id| (subject.as_str(), id.as_str())));
             }
-            let statement = statement.sized(entries.len() as i64);
-            return find(statement, &[subjects.into(), entries.into()]);
+            for batch in pairs.chunks(BATCH_SIZE) {
+                let (subjects, entries) = batch.iter().copied().unzip();
+                let statement = statement.sized(batch.len() as i64);
+                found.add(statement, [subjects, entries]);
+            }
+            return found.seals;
         }
 
         let names = self.names();
@@ -101,7 +138,8 @@ impl ErasureSubjects<'_> {
             let [seals, _] = log.side_tables();
             query::values::<i64>(FLUSH_PENDING_LIST, &[seals.into()]);
         }
-        find(search.of_owners.sized(names.len() as i64), &[names.into()])
+        found.add(search.of_owners.sized(names.len() as i64), [names]);
+        found.seals
     }
 
     /// Checks whether an entry about a subject was committed after the transaction's snapshot, so
@@ -147,24 +185,27 @@ impl ErasureSubjects<'_> {
             let subject = personal::record(&row.required::<String>(2));
             records.entry(subject).or_default().insert(row.required(1));
         });
-        ErasureSubjects::Chosen {
-            records,
-            table: None,
-        }
+        ErasureSubjects::chosen(records, None)
     }
 }
 
-fn find(statement: impl Query, arguments: &[DatumWithOid]) -> BTreeSet<FoundSeal> {
-    let mut found = BTreeSet::new();
-    let mut growth = MemoryGrowth::default();
-    query::for_each(statement, arguments, |row| {
-        growth.add(256);
-        found.insert(FoundSeal {
-            chain: row.required(1),
-            sequence: row.required(2),
-            entry: row.value(3),
-            subject: row.required(4),
-        });
-    });
-    found
+#[derive(Default)]
+struct FoundSeals {
+    seals: BTreeSet<FoundSeal>,
+    growth: MemoryGrowth,
+}
+
+impl FoundSeals {
+    fn add<const N: usize>(&mut self, statement: impl Query, arrays: [Vec<&str>; N]) {
+        let add = |row: &Record| {
+            self.growth.add(256);
+            self.seals.insert(FoundSeal {
+                chain: row.required(1),
+                sequence: row.required(2),
+                entry: row.value(3),
+                subject: row.required(4),
+            });
+        };
+        in_scratch_memory(|| query::for_each(statement, &arrays.map(DatumWithOid::from), add));
+    }
 }

@@ -117,11 +117,5 @@ fn erase_all(log: &Log, postponed: Vec<(String, Option<Vec<String>>)>) {
     }
 
     // The entries to erase were listed when the erasure was postponed, so newer ones do not matter.
-    erase_subjects(
-        log,
-        &ErasureSubjects::Chosen {
-            records,
-            table: None,
-        },
-    );
+    erase_subjects(log, &ErasureSubjects::chosen(records, None));
 }
