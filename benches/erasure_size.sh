@@ -2,6 +2,7 @@
 # Measures the commit that erases a person with many rows, each of which has one audit entry. It is
 # compared with the preceding DELETE, and with a tenth of the rows. Then 8 workers delete unrelated
 # people, whose rows have equal keys in different tables, and the script counts their deadlocks.
+# Last, it measures by how much each row raises the peak memory of erase_person().
 # usage: benches/erasure_size.sh        PG_CONFIG says which PostgreSQL; ROUNDS, ROWS and PEOPLE scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -70,4 +71,18 @@ report_rounds erasure_size "the commit that erases $((10 * rows)) rows" "$rows r
     "$cluster/commit.$((10 * rows))" "$cluster/commit.$rows" '<= 16' || failed=1
 report_row erasure_size '8 workers delete unrelated people: deadlocked' 'all deletions' transactions \
     "$deadlocks" "$people" '' '<= 0' || failed=1
+
+# VmHWM also counts the shared buffers that a backend has touched, and the buffers that work_mem limits.
+psql -c "ALTER SYSTEM SET shared_buffers = '2MB'" -c "ALTER SYSTEM SET work_mem = '256kB'"
+# shellcheck disable=SC2119
+restart_cluster
+for size in $((2 * rows)) $((8 * rows)); do
+    create_site 1 "$size" 0
+    psql -o /dev/null -c "SELECT community_core.declare_rows('orders', 'member_id', 'own')"
+    psql -o /dev/null -c "SELECT community_core.erase_person('members', '0'), community_core.erase_person('members', '-1')" \
+        -c '\o' -c "SELECT substring(pg_read_file('/proc/self/status') FROM 'VmHWM:\s*(\d+)')" >>"$cluster/peaks"
+    check_log
+done
+report_limit erasure_size 'peak memory of erase_person' 'kB a row' \
+    "$(awk -v rows=$((6 * rows)) 'NR == 2 { print ($1 - small) / rows } { small = $1 }' "$cluster/peaks")" 1.5 || failed=1
 exit "$failed"

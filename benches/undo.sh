@@ -3,6 +3,7 @@
 # call, which finds empty caches, is measured separately from its later calls.
 # Also measures the check of a large tree, against a table whose columns have other names.
 # And compares the revert of a bulk UPDATE, of which half the rows have changed since, with the full undo of such an UPDATE.
+# Then compares audit_table_at() with a query on a plain log, and measures the memory of a revert.
 # usage: benches/undo.sh        PG_CONFIG says which PostgreSQL; TABLES, NODES, ROWS and ROUNDS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -91,6 +92,35 @@ for _ in $(seq "$rounds"); do
     time_bulk revert $((rows / 2)) "revert_changes('half', context => 'half', confirm => '{partial}') WHERE later_entry IS NOT NULL"
 done
 
+# The plain log has the whole row of each change. A tenth of the rentals has changed since the moment that is read.
+few=$((rows / 5))
+sql -o /dev/null -v rows="$few" <<'SQL'
+CREATE TABLE rentals (id bigint PRIMARY KEY, member_id int, bicycle_id int, started_at timestamptz, price numeric(8, 2), state text, note text);
+SELECT community_core.audit_tables();
+INSERT INTO rentals SELECT n, n % 500, n % 100, now(), 12.5, 'returned', md5(n::text) FROM generate_series(1, :rows) n;
+CREATE SCHEMA plain;
+CREATE TABLE plain.log (id bigserial PRIMARY KEY, table_name text, record_id text, operation text, new_data jsonb, at timestamptz DEFAULT now());
+CREATE INDEX ON plain.log (table_name, record_id);
+INSERT INTO plain.log (table_name, record_id, operation, new_data) SELECT 'rentals', id, 'INSERT', to_jsonb(rentals) FROM rentals;
+SQL
+moment=$(sql -c 'SELECT clock_timestamp()')
+sql -c "WITH paid AS (UPDATE rentals SET state = 'paid' WHERE id % 10 = 0 RETURNING *)
+        INSERT INTO plain.log (table_name, record_id, operation, new_data) SELECT 'rentals', id, 'UPDATE', to_jsonb(paid) FROM paid" \
+    -c 'VACUUM ANALYZE rentals, plain.log, public_audit.audit_log'
+declare -A past=(
+    [ours]="SELECT * FROM community_core.audit_table_at('rentals', '$moment')"
+    [plain]="SELECT new_data FROM (SELECT DISTINCT ON (record_id) operation, new_data FROM plain.log
+             WHERE table_name = 'rentals' AND at <= '$moment' ORDER BY record_id, id DESC) latest WHERE operation <> 'DELETE'"
+)
+[ "$(sql -c "${past[ours]}" | cksum)" = "$(sql -c "${past[plain]}" | cksum)" ]
+cpu="SELECT 'cpu', split_part(pg_read_file('/proc/self/schedstat'), ' ', 1);"
+for name in ours plain; do
+    for _ in $(seq 0 "$rounds"); do
+        printf '%s\n' "SELECT count(image) FROM (${past[$name]}) past (image);" "$cpu"
+    done | PGOPTIONS='-c max_parallel_workers_per_gather=0' sql |
+        awk -F'|' '$1 == "cpu" { if (last) print ($2 - last) / 1e6; last = $2 }' >"$cluster/past.$name"
+done
+
 failed=0
 report_heading
 report_rounds undo "revert of $rows rows of which half stay" 'a full undo' ms "$cluster/bulk.revert" "$cluster/bulk.undo" '<= 2' || failed=1
@@ -102,4 +132,34 @@ for table in bounds paths; do
     report_rounds undo "one node of a tree with $nodes $table" 'a table without a tree' ms \
         "$cluster/tree.$table" "$cluster/tree.plain" || failed=1
 done
+report_rounds undo "audit_table_at of $few rows, CPU time" 'DISTINCT ON in a plain log' ms \
+    "$cluster/past.ours" "$cluster/past.plain" '<= 4' || failed=1
+
+# VmHWM also counts the shared buffers that a backend has touched, and the buffers that work_mem limits.
+sql -c "ALTER SYSTEM SET shared_buffers = '2MB'" -c "ALTER SYSTEM SET work_mem = '256kB'"
+# shellcheck disable=SC2119
+restart_cluster
+# peak_of_revert ROWS ASSIGNMENTS: prints the backend's peak memory in kB.
+peak_of_revert() {
+    sql -o /dev/null -v rows="$1" -v assignments="$2" <<'SQL' || return
+DROP TABLE IF EXISTS seats;
+CREATE TABLE seats (id int PRIMARY KEY, price int, from_left int NOT NULL UNIQUE, from_right int NOT NULL UNIQUE DEFERRABLE);
+INSERT INTO seats SELECT n, 30, n, n FROM generate_series(1, :rows) n;
+SELECT community_core.audit_tables();
+UPDATE seats SET :assignments;
+ANALYZE seats, public_audit.audit_log;
+SQL
+    sql -o /dev/null -c "SELECT community_core.revert_changes('seats', max(id)::text) FROM public_audit.audit_log" \
+        -c '\o' -c "SELECT substring(pg_read_file('/proc/self/status') FROM 'VmHWM:\s*(\d+)')"
+}
+# report_memory WORK FEW_ROWS MANY_ROWS ASSIGNMENTS
+report_memory() {
+    local small large
+    small=$(peak_of_revert "$2" "$4")
+    large=$(peak_of_revert "$3" "$4")
+    report_limit undo "$1" 'kB a row' "$(awk "BEGIN { print ($large - $small) / ($3 - $2) }")" 1.5
+}
+report_memory 'peak memory of a revert of opposite shifts' $((few / 8)) $((few / 2)) \
+    'from_left = from_left - 1, from_right = from_right + 1' || failed=1
+report_memory 'peak memory of a revert' $((few / 2)) $((2 * few)) 'price = 3' || failed=1
 exit "$failed"
