@@ -2,7 +2,7 @@
 # Measures a table that is audited with audit_changes(), which logs whole rows in a single hash
 # chain by default. Lanes are parallel chains. Writes are compared with a PL/pgSQL row trigger that
 # fills the same columns, without hashes. The other rows check that a bulk update, an old snapshot
-# or a larger log does not slow the extension down.
+# or a larger log does not slow the extension down, and that ten times the rows need little more memory.
 # usage: benches/audit.sh        PG_CONFIG says which PostgreSQL; ROWS, ENTRIES, WRITES, ROUNDS and SECONDS_EACH scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -87,6 +87,14 @@ for size in "$few" "$rows"; do
     megabytes "SELECT count(*) FROM community_core.verify_recording('past.accounts')" >"$cluster/compare.$size"
 done
 
+for size in $((entries / 10)) "$entries"; do
+    for erasable in false true; do
+        sql -c "CALL make_table('updated', $size, erasable => $erasable)"
+        megabytes 'UPDATE updated.accounts SET cents = 1' >"$cluster/erasable_$erasable.$size"
+    done
+done
+sql -c 'DROP SCHEMA updated CASCADE'
+
 sql -c "CALL make_log('small', $((entries / 10)))" -c "CALL make_log('large', $entries)" -c 'ANALYZE small, large, small_seal, large_seal'
 for _ in $(seq "$((rounds * 3))"); do
     for log in small large; do
@@ -112,4 +120,7 @@ row "commit after $writes under a long snapshot" 'without one' ms snapshot.with 
 row "verify 1000 new entries behind $entries" "behind $((entries / 10))" ms since.large since.small '<= 1.5'
 row "memory of audit_table_at, $rows rows" "$few rows" MB "past.$rows" "past.$few" '<= 2'
 row "memory of verify_recording, $rows rows" "$few rows" MB "compare.$rows" "compare.$few" '<= 2'
+row "memory of an UPDATE of $entries rows, bulk entries" "$((entries / 10)) rows" MB erasable_false.{"$entries",$((entries / 10))} '<= 2'
+row "memory of an UPDATE of $entries rows, an erasable entry each" "$((entries / 10)) rows" MB \
+    erasable_true.{"$entries",$((entries / 10))} '<= 2'
 exit "$failed"

@@ -37,6 +37,28 @@ measure_writes() {
     done
 }
 
+# measure_updates WORK ROWS
+measure_updates() {
+    sql -c "CALL make_accounts('$1', $2)"
+    # Each client updates rows of its own. The UPDATE sets the context itself, so that no round trip dilutes the difference.
+    printf '%s\n' "\\set id 1 + :client_id + 8 * random(0, $(($2 / 8 - 1)))" \
+        "UPDATE accounts SET cents = cents + 1 WHERE id = :id AND ($set_context) IS NOT NULL" >"$cluster/$1.sql"
+    measure_writes "$1"
+}
+
+failed=0
+# row WORK UNIT FILE [MUST]
+row() { report_rounds audit_tables "$1" 'plain log' "$2" "$cluster/$3.ours" "$cluster/$3.plain" "${@:4}" || failed=1; }
+finish() {
+    [ "$(sql -c 'SELECT count(*) FROM community_core.verify_audit()')" = 0 ] || { echo 'audit_tables: a log does not verify' >&2; exit 2; }
+    exit "$failed"
+}
+
+report_heading
+measure_updates narrow "$rows"
+row '8 clients, 3 columns' tps narrow '>= 0.7'
+[ -z "${README_ONLY:-}" ] || finish
+
 sql -c "CALL make_accounts('history', $((rows / 4)))"
 for side in plain ours; do
     for _ in 1 2 3; do sql -c "UPDATE ${side}_history.accounts SET cents = cents + 1"; done
@@ -60,24 +82,11 @@ sql -c "CALL record_both('tpcb')"
 "$bin/pgbench" --show-script tpcb-like 2>&1 | sed "s/:scale/$branches/; s/^BEGIN;/&\n$set_context;/" >"$cluster/tpcb.sql"
 measure_writes tpcb
 
-for work in narrow wide text; do
-    size=$rows
-    [ $work != text ] || size=$((rows / 25))
-    sql -c "CALL make_accounts('$work', $size)"
-    # Each client updates rows of its own. The UPDATE sets the context itself, so that no round trip dilutes the difference.
-    printf '%s\n' "\\set id 1 + :client_id + 8 * random(0, $((size / 8 - 1)))" \
-        "UPDATE accounts SET cents = cents + 1 WHERE id = :id AND ($set_context) IS NOT NULL" >"$cluster/$work.sql"
-    measure_writes $work
-done
-[ "$(sql -c 'SELECT count(*) FROM community_core.verify_audit()')" = 0 ]
+measure_updates wide "$rows"
+measure_updates text $((rows / 25))
 
-failed=0
-# row WORK UNIT FILE [MUST]
-row() { report_rounds audit_tables "$1" 'plain log' "$2" "$cluster/$3.ours" "$cluster/$3.plain" "${@:4}" || failed=1; }
-report_heading
-row '8 clients, 3 columns' tps narrow '>= 0.7'
 row '8 clients, TPC-B' tps tpcb '>= 0.7'
 row '8 clients, 40 columns' tps wide
 row '8 clients, an unchanged text of 50 KB' tps text '>= 10'
 row 'history of 3 entries' tps history
-exit "$failed"
+finish

@@ -32,8 +32,8 @@ compare() {
 }
 report_heading
 table=$(samples table plain)
-# 5.55 is a speed of 0.18, and 1.428 is one of 0.7.
-compare 'one table, first build' 'a materialized view' ms "$(samples table_build ours)" "$table" '<= 5.55'
+# 3.333 is a speed of 0.3, and 1.428 is one of 0.7.
+compare 'one table, first build' 'a materialized view' ms "$(samples table_build ours)" "$table" '<= 3.333'
 compare 'one table, refresh after 1,000 changes' 'a materialized view' ms "$(samples table_refresh ours)" "$table"
 compare 'one table, daily full refresh' 'a materialized view' ms "$(samples table_full ours)" "$table" '<= 1.428'
 [ -z "${README_ONLY:-}" ] || exit "$failed"

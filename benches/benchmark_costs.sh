@@ -53,6 +53,12 @@ write() {
 
 report_heading
 start_counting
+update='UPDATE @table@ SET score = score + 1 WHERE user_id'
+insert='INSERT INTO @table@ (team, score, shares)'
+write 'change one value' 1.9 200 "$update = :turn * 37"
+write 'insert one person' 3.0 200 "$insert VALUES ('team 1', 60, true)"
+[ -z "${README_ONLY:-}" ] || exit "$failed"
+
 view=$(count 'REFRESH MATERIALIZED VIEW CONCURRENTLY benchmark_stage_aggregates' 1)
 row 'first build' "$(count "SELECT community_core.refresh_benchmark('irs_by_stage')" 0)" 3.0
 sql -c 'VACUUM ANALYZE irs_by_stage_people, irs_by_stage_blocks, irs_by_stage_groups'
@@ -70,11 +76,7 @@ sql -c 'SET default_statistics_target = 10' -c 'VACUUM ANALYZE of_large_people, 
 change='UPDATE large SET score = 50 + (score - 43) % 30 WHERE user_id = ANY (ARRAY(SELECT generate_series(7::bigint, 50000, 1000)))'
 row 'one table, daily full refresh' "$(count "$change; SELECT community_core.refresh_benchmark('of_large', full => true)" 1)" 1.428
 
-update='UPDATE @table@ SET score = score + 1 WHERE user_id'
-write 'change one value' 1.9 200 "$update = :turn * 37"
 write 'change 1,000 values' 2.5 8 "$update BETWEEN :turn % 8 * 1000 + 1 AND :turn % 8 * 1000 + 1000"
-insert='INSERT INTO @table@ (team, score, shares)'
-write 'insert one person' 3.0 200 "$insert VALUES ('team 1', 60, true)"
 write 'insert 1,000 people' 2.5 8 "$insert SELECT 'team ' || n % 160, 50 + n % 31, true FROM generate_series(1, 1000) AS n"
 
 restart_cluster

@@ -13,7 +13,8 @@ cd "$(dirname "$0")/.."
 # shellcheck source=benches/peers/sides.sh
 . benches/peers/sides.sh
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
-entries=${ENTRIES:-300000} rows=20000 sides=(ours pghistory) tables=(narrow)
+entries=${ENTRIES:-300000} rows=20000 sides=(ours pghistory) tables=(narrow) intervals=(300 3000)
+[ -z "${README_ONLY:-}" ] || intervals=(300)
 trap stop_cluster EXIT
 # Only the bench's own checkpoints and writes may add WAL.
 start_cluster "$bin" autovacuum=off checkpoint_timeout=1h max_wal_size=8GB synchronous_commit=off
@@ -21,7 +22,7 @@ export PGDATABASE=postgres PGOPTIONS='-c client_min_messages=warning'
 sql() { "$bin/psql" -XAtq -v ON_ERROR_STOP=1 "$@"; }
 
 # update SIDE COUNT SEED
-update() { "$bin/pgbench" -n -M prepared -t "$2" --random-seed="$3" -f "$cluster/$1.sql" "$1" >"$cluster/pgbench.log"; }
+update() { "$bin/pgbench" -n -M prepared -t "$2" --random-seed="$3" -f "$cluster/$1.sql" "$1" >"$cluster/pgbench.$1.log"; }
 
 for side in "${sides[@]}"; do
     sql -c "CREATE DATABASE $side"
@@ -29,10 +30,17 @@ for side in "${sides[@]}"; do
         -c "INSERT INTO narrow (name, cents) SELECT 'customer ' || i, 0 FROM generate_series(1, $rows) AS i"
     install_audit "$side"
     printf '%s\n' "\\set id random(1, $rows)" "$(transaction "$side" 'UPDATE narrow SET cents = cents + 1 WHERE id = :id')" >"$cluster/$side.sql"
-    update "$side" "$entries" 1
-    sql -d "$side" -c 'VACUUM ANALYZE'
+done
 
-    for updates in 300 3000; do
+# Nothing is measured yet, so both logs are filled at the same time.
+update ours "$entries" 1 &
+filling=$!
+update pghistory "$entries" 1
+wait "$filling"
+
+for side in "${sides[@]}"; do
+    sql -d "$side" -c 'VACUUM ANALYZE'
+    for updates in "${intervals[@]}"; do
         for round in 1 2 3; do
             sql -c CHECKPOINT
             start=$(sql -c 'SELECT pg_current_wal_insert_lsn()')
@@ -44,7 +52,7 @@ done
 
 failed=0
 report_heading
-for updates in 300 3000; do
+for updates in "${intervals[@]}"; do
     report_rounds checkpoints "WAL per UPDATE, $updates after a checkpoint" pghistory bytes \
         "$cluster/wal.$updates.ours" "$cluster/wal.$updates.pghistory" '<= 1.05' || failed=1
 done

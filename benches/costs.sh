@@ -63,6 +63,7 @@ store plain plain_narrow
 store ours ours_narrow_audit
 row 'entry of 3 columns on disk' 'plain log' bytes disk 2.15
 row 'WAL of an update of 3 columns' 'plain log' bytes wal 2.0
+[ -z "${README_ONLY:-}" ] || exit "$failed"
 
 start_counting
 for side in plain ours; do

@@ -3,6 +3,7 @@
 # key. The row trigger, the statement trigger and the deferred trigger only count inserts. The
 # careful row trigger also follows deletes, moved rows and TRUNCATE, ignores values that a client
 # supplies, and needs no privilege on the posts. The script tests these guarantees.
+# One bulk UPDATE moves every like to another post. The other sets a column that no counter reads.
 # usage: benches/counter.sh        PG_CONFIG says which PostgreSQL; ROUNDS, CHILDREN, ATTACHED, SIBLINGS and SECONDS_EACH scale it
 # Each round measures one after the other, and gives a ratio.
 set -euo pipefail
@@ -25,7 +26,7 @@ psql -c "SET community_core.modules = 'none'; CREATE EXTENSION community_core" 2
 for variant in engine per_row careful statement at_commit rollup deferred; do
     psql -c "CREATE SCHEMA $variant" -c "SET search_path = $variant" -f - <<'SQL'
 CREATE TABLE posts (id int PRIMARY KEY, body text, likes int NOT NULL DEFAULT 0);
-CREATE TABLE likes (id bigserial PRIMARY KEY, post_id int NOT NULL REFERENCES posts ON DELETE CASCADE);
+CREATE TABLE likes (id bigserial PRIMARY KEY, post_id int NOT NULL REFERENCES posts ON DELETE CASCADE, is_seen boolean);
 CREATE INDEX ON likes (post_id);
 INSERT INTO posts SELECT n, repeat('x', 100), 0 FROM generate_series(1, 10000) AS n;
 SQL
@@ -62,9 +63,20 @@ fresh() {
     psql -c CHECKPOINT
 }
 
+milliseconds() { psql -c '\timing on' -c "$1" | sed -n 's/^Time: \([0-9.]*\) ms.*/\1/p'; }
+
 # Milliseconds of one statement that inserts `$2`.
-insert() {
-    psql -c '\timing on' -c "INSERT INTO $1.likes (post_id) $2" | sed -n 's/^Time: \([0-9.]*\) ms.*/\1/p'
+insert() { milliseconds "INSERT INTO $1.likes (post_id) $2"; }
+
+# Milliseconds of one statement that makes the assignment `$3` in all the likes `$2`.
+update() {
+    # The likes bypass the triggers, so that both sides start with tables that have no dead rows.
+    psql -c 'SET session_replication_role = replica' -c "INSERT INTO $1.likes (post_id) $2" \
+        -c "UPDATE $1.posts p SET likes = (SELECT count(*) FROM $1.likes WHERE post_id = p.id)" \
+        -c "VACUUM FULL $1.posts" -c "VACUUM ANALYZE $1.posts, $1.likes" -c CHECKPOINT
+    milliseconds "UPDATE $1.likes SET $3"
+    [ "$(psql -At -c "SELECT bool_and(likes = (SELECT count(*) FROM $1.likes WHERE post_id = p.id)) FROM $1.posts p")" = t ] ||
+        { echo "counter: $1 has miscounted an UPDATE" >&2; exit 2; }
 }
 
 # Transactions a second of `$2` clients that each insert a like of `$3`, beside `${4:-0}` processes that only use the processor.
@@ -143,17 +155,26 @@ finish() {
     exit "$failed"
 }
 
-children="SELECT 1 + n % 10000 FROM generate_series(1, ${CHILDREN:-200000}) AS n"
-measure load "$rounds" 'rollup statement per_row' insert "$children"
-measure single "$rounds" 'rollup per_row careful' throughput 4 'random(1, 10000)'
-measure late "$rounds" 'at_commit deferred' open_throughput
+count=${CHILDREN:-200000}
+children="SELECT 1 + n % 10000 FROM generate_series(1, $count) AS n"
+bulk_variants='rollup statement per_row' single_variants='rollup per_row careful'
+[ -z "${README_ONLY:-}" ] || bulk_variants='rollup per_row' single_variants='rollup per_row'
+measure load "$rounds" "$bulk_variants" insert "$children"
+measure single "$rounds" "$single_variants" throughput 4 'random(1, 10000)'
+# Half of the posts lose all their likes. If every post passed its likes to the next, no counter would change.
+measure move "$rounds" 'rollup careful' update "$children" 'post_id = 1 + post_id % 5000'
+measure edit "$rounds" 'rollup careful' update "$children" 'is_seen = true'
 report_heading
-compare load rollup statement "create_rollup, ${CHILDREN:-200000} children" 'statement trigger' ms '<= 1.05'
-compare load rollup per_row "create_rollup, ${CHILDREN:-200000} children" 'row trigger' ms '<= 0.4'
+compare load rollup per_row "create_rollup, $count children" 'row trigger' ms '<= 0.4'
 compare single rollup per_row 'create_rollup, one child each, 4 clients' 'row trigger' tps
+compare move rollup careful "UPDATE of the parent of $count children" 'careful row trigger' ms
+compare edit rollup careful "UPDATE of another column of $count children" 'careful row trigger' ms
+[ -z "${README_ONLY:-}" ] || finish
+
+measure late "$rounds" 'at_commit deferred' open_throughput
+compare load rollup statement "create_rollup, $count children" 'statement trigger' ms '<= 1.05'
 compare single rollup careful 'create_rollup, one child each, 4 clients' 'careful row trigger' tps
 compare late at_commit deferred '16 clients, one parent, open 5 ms, at_commit' 'deferred trigger' tps
-[ -z "${README_ONLY:-}" ] || finish
 
 measure hot "$rounds" 'engine per_row' throughput 16 1
 measure busy "$rounds" 'engine per_row' throughput 16 1 "$(($(nproc) / 2))"

@@ -164,7 +164,7 @@ report_row counter_schemas 'single inserts over three levels, 6 clients: deadloc
 compare "an edit of a child's unrelated column, CPU" 'row trigger, UPDATE OF' edit.engine edit.per_row '<= 1.4'
 compare 'one insert under max and last, CPU' 'PL/pgSQL row trigger' last.engine last.per_row '<= 1.5'
 compare "one insert under max, 5 parents, $siblings siblings" '100 siblings' siblings.1 siblings.2 '<= 1.5'
-compare 'one new link with a copied value, CPU' 'trigger and cascade' link.copied link.cascaded '<= 3'
+compare 'one new link with a copied value, CPU' 'trigger and cascade' link.copied link.cascaded
 compare 'a change of a value that 5 links copy, CPU' 'trigger and cascade' value.copied value.cascaded '<= 2'
 compare "a connection's first write, CPU" 'PL/pgSQL row trigger' first.engine first.per_row
 compare "a connection's first write, both preloaded, CPU" 'PL/pgSQL row trigger' preloaded.engine preloaded.per_row

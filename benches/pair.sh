@@ -88,6 +88,7 @@ warm_throughput() {
         END { print count / (now - start) }'
 }
 
+[ -z "${README_ONLY:-}" ] || variants='engine statement'
 each=$((2 * pairs / clients))
 failed=0
 for _ in $(seq "$rounds"); do
@@ -109,7 +110,9 @@ done
 
 report_heading
 what="$clients clients, both sides of $pairs pairs"
-report_rounds pair "$what" 'PL/pgSQL row trigger' tps "$cluster/engine" "$cluster/trigger" '>= 0.8' || failed=1
+if [ -z "${README_ONLY:-}" ]; then
+    report_rounds pair "$what" 'PL/pgSQL row trigger' tps "$cluster/engine" "$cluster/trigger" '>= 0.8' || failed=1
+fi
 report_rounds pair "$what" 'one upsert by hand' tps "$cluster/engine" "$cluster/statement" '>= 0.8' || failed=1
 psql -At -c "SELECT 'deadlocks: ' || deadlocks FROM pg_stat_database WHERE datname = current_database()"
 exit "$failed"

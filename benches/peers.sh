@@ -52,6 +52,9 @@ start_cluster "$bin"
 export PGDATABASE=postgres PGOPTIONS='-c client_min_messages=warning'
 sql() { "$bin/psql" -XAtq -v ON_ERROR_STOP=1 "$@"; }
 
+# is_measured WORK SIDE: README shows pghistory's statement triggers only for COPY.
+is_measured() { [ -z "${README_ONLY:-}" ] || [ "$1" = copy ] || [ "$2" != pghistory_statement ]; }
+
 # copy_statement ROWS: writes a file of that many rows, and prints the COPY that loads it.
 copy_statement() {
     seq -f $'customer %.0f\t0' "$1" | install -m 644 /dev/stdin "$cluster/$1.tsv"
@@ -184,7 +187,9 @@ fi
 for work in "${works[@]}"; do
     for round in $(seq 0 $((rounds - 1))); do
         first=$((round % ${#sides[@]}))
-        for side in "${sides[@]:first}" "${sides[@]:0:first}"; do measure_speed "$work" "$side" >>"$cluster/speed.$work.$side"; done
+        for side in "${sides[@]:first}" "${sides[@]:0:first}"; do
+            if is_measured "$work" "$side"; then measure_speed "$work" "$side" >>"$cluster/speed.$work.$side"; fi
+        done
     done
 done
 
@@ -194,7 +199,9 @@ for side in "${sides[@]}"; do require_complete_log "$side"; done
 # compare WORK UNIT FILE: reports our side against each peer.
 compare() {
     local peer
-    for peer in "${sides[@]:1}"; do report_rounds peers "$1" "${labels[$peer]}" "$2" "$cluster/$3.ours" "$cluster/$3.$peer"; done
+    for peer in "${sides[@]:1}"; do
+        if is_measured "${3#*.}" "$peer"; then report_rounds peers "$1" "${labels[$peer]}" "$2" "$cluster/$3.ours" "$cluster/$3.$peer"; fi
+    done
 }
 report_heading
 for work in "${works[@]}"; do

@@ -12,14 +12,14 @@ BEGIN
 END $$;
 
 -- `key` is SQL for the key of row number i.
-CREATE PROCEDURE make_table(schema text, rows bigint, key text DEFAULT 'i') LANGUAGE plpgsql AS $$
+CREATE PROCEDURE make_table(schema text, rows bigint, key text DEFAULT 'i', erasable boolean DEFAULT false) LANGUAGE plpgsql AS $$
 BEGIN
     EXECUTE format('DROP SCHEMA IF EXISTS %1$I CASCADE; CREATE SCHEMA %1$I;
         CREATE TABLE %1$I.accounts AS
         SELECT %2$s AS id, ''customer '' || i AS name, 0::bigint AS cents FROM generate_series(1, %3$s::bigint) AS i;
         ALTER TABLE %1$I.accounts ADD PRIMARY KEY (id); ANALYZE %1$I.accounts', schema, key, rows);
     IF schema <> 'plain' THEN
-        PERFORM community_core.audit_changes(format('%I.accounts', schema)::regclass, erasable => false);
+        PERFORM community_core.audit_changes(format('%I.accounts', schema)::regclass, erasable => erasable);
     END IF;
 END $$;
 

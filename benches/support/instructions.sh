@@ -6,7 +6,8 @@
 start_counting() {
     scripts/setup-packages "counting instructions" valgrind >&2
     # Each call of pg_conf_load_time() writes the backend's count since the last call to a file.
-    restart_cluster valgrind --quiet --tool=callgrind --compress-strings=no --dump-before=pg_conf_load_time \
+    # A backend inherits the postmaster's count, so it starts again from zero in PostgresMain.
+    restart_cluster valgrind --quiet --tool=callgrind --compress-strings=no --dump-before=pg_conf_load_time --zero-before=PostgresMain \
         --callgrind-out-file="$cluster/callgrind.%p"
 }
 
@@ -23,4 +24,24 @@ instructions_each() {
     local profiles=("$cluster"/callgrind.*.2)
     awk -v runs=$((runs * ${5:-1})) '$1 == "totals:" { sum += $2 } END { print sum / runs / 1000 }' "${profiles[@]}"
     mv "${profiles[0]}" "$cluster/profile"
+}
+
+# connection_instructions DATABASE STATEMENTS
+# Prints the instructions of a whole connection that sends the statements, in thousands. The profile stays in $cluster/profile.
+connection_instructions() {
+    local profile
+    rm -f "$cluster"/callgrind.*
+    "$bin/psql" -Xq -o /dev/null -d "$1" -c "$2" || return 1
+
+    # The backend writes its profile when it exits, which is after psql. So does that of pg_isready, but it runs no statement.
+    for _ in $(seq 600); do
+        if profile=$(grep -ls 'fn=PortalRun$' "$cluster"/callgrind.*) && grep -q '^totals:' "$profile"; then
+            mv "$profile" "$cluster/profile"
+            awk '$1 == "totals:" { print $2 / 1000 }' "$cluster/profile"
+            return
+        fi
+        sleep 0.1
+    done
+    echo 'callgrind wrote no profile of the connection within a minute' >&2
+    return 1
 }
