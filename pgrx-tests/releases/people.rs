@@ -15,7 +15,8 @@ const ROWS_OF_OTHERS: &str = "
 /// The tables of `stored.sql` with rows that the releases have exported, with or without an answer.
 const EXPORTED: &str = "
     shop.members shop.orders shop.carts shop.cart_lines club.players club.addresses choir.singers choir.voices hotel.guests
-    library.readers library.loans library.reminders guild.members guild.profiles guild.consents guild.notes guild.gifts";
+    library.readers library.loans library.reminders guild.members guild.profiles guild.consents guild.notes guild.gifts
+    studio.artists studio.works studio.rich_texts";
 
 /// Answers the questions that would make most exports fail.
 const ANSWERS: &str = "

@@ -325,6 +325,7 @@ INSERT INTO hotel.stays VALUES (1, 1);
 -- A founder who has deleted her profile.
 DELETE FROM founders.community_profiles WHERE user_id = '00000000-0000-4000-8000-000000000002';
 
+\ir stored_since_0_15_0.sql
 \ir imported.sql
 \ir adopted.sql
 
@@ -346,8 +347,18 @@ BEGIN
     ASSERT EXISTS (SELECT FROM community_state.rule WHERE kind = 'drop_benchmark'), 'no dropped benchmark is stored';
     ASSERT EXISTS (SELECT FROM community_state.former_link WHERE link ? 'met_by'), 'no former condition is stored';
     ASSERT EXISTS (SELECT FROM hotel_audit.audit_log_seal s WHERE s::text ~ 'limited'), 'no dropped table has its policies noted';
+    ASSERT EXISTS (SELECT FROM market.churn_groups WHERE bracket_counts <> '{}'), 'no counts of brackets are stored';
+    ASSERT EXISTS (TABLE market.churn_queue), 'no withdrawal is newer than the counts of brackets';
+    ASSERT EXISTS (SELECT FROM market.scores_people WHERE bucket = 'Infinity'), 'no bracket outside the range is stored';
+    ASSERT EXISTS (SELECT FROM community_state.rule WHERE argument ~ '"is_auxiliary": ?true'), 'no published divisor is stored';
+    ASSERT EXISTS (SELECT FROM studio_audit.audit_log WHERE new_data ? ''), 'no entry names a changed excluded column';
+    ASSERT EXISTS (SELECT FROM community_state.erasure WHERE keys -> 0 ? 'unfinished'), 'no erasure waits for an answer';
+    ASSERT EXISTS (SELECT FROM studio_audit.audit_log_seal s WHERE s::text ~ 'forced'), 'no dropped table had forced policies';
+    ASSERT EXISTS (SELECT FROM linkup.stripe_events WHERE payload::text ~ 'customer_details'), 'no checkout is stored whole';
     ASSERT (SELECT bool_and(EXISTS (SELECT FROM pg_trigger t WHERE pg_get_triggerdef(t.oid) ~ word))
-            FROM unnest(ARRAY['"settings"', '"secrets"', 'renamed_exclusions', '"absent":\{', '_protect_keys', 'ignores_foreign_key', 'erases_log']) AS word),
+            FROM unnest(ARRAY['"settings"', '"secrets"', 'renamed_exclusions', '"absent":\{', '_protect_keys', 'ignores_foreign_key', 'erases_log',
+                              'default_edges', '"period"', 'subjects_are_users', 'has_plain_answers', 'is_plain', 'follows_types',
+                              'former_exclusions', 'may_log_tokens', '!protect_rollups', '"accepted":"from_id']) AS word),
         'an argument of a trigger is not stored';
 END $$;
 
