@@ -16,5 +16,9 @@ BEGIN
     IF to_regclass('community_state.waiting_erasure') IS NOT NULL THEN
         UPDATE community_state.waiting_erasure SET due_at = now() + interval '1 day';
     END IF;
+    -- maintain() ends an erasure after 30 days. It must not lose a younger one.
+    IF to_regclass('community_state.erasure') IS NOT NULL THEN
+        UPDATE community_state.erasure SET erased_at = greatest(erased_at, now() - interval '29 days');
+    END IF;
 END
 $$;
