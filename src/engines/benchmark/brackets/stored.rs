@@ -40,16 +40,17 @@ FROM (SELECT DISTINCT ON (<key>) <key>, dimensions COLLATE \"C\", value, is_outs
       FROM <consenting> AS source WHERE $1 IS NULL OR cardinality($1) > 0 AND subject = ANY ($1::<list>)
       ORDER BY <key>, <latest_first>) AS latest";
 
-/// Lists the reported people. NULL stands for everybody, and is added if nothing is stored.
+/// Lists the reported people. NULL stands for everybody, and is added unless the last refresh has
+/// stored the counts. See [`MARK_CURRENT`].
 const REPORTED: &str = "
 SELECT subject FROM <queue> UNION SELECT subject FROM <withdrawn>
-UNION SELECT NULL WHERE NOT EXISTS (SELECT FROM <groups> WHERE brackets IS NOT NULL)";
+UNION SELECT NULL WHERE NOT EXISTS (SELECT FROM <groups> JOIN <benchmark> ON reviewed_at = refreshed_at)";
 
 /// [`REPORTED`] for a refresh, which also deletes the reports. Later commits remain for the next one.
 const TAKE_REPORTED: &str = "
 WITH queued AS (DELETE FROM <queue> WHERE true RETURNING subject),
      withdrawn AS (DELETE FROM <withdrawn> WHERE true RETURNING subject)
-TABLE queued UNION TABLE withdrawn UNION SELECT NULL WHERE NOT EXISTS (SELECT FROM <groups> WHERE brackets IS NOT NULL)";
+TABLE queued UNION TABLE withdrawn UNION SELECT NULL WHERE NOT EXISTS (SELECT FROM <groups> JOIN <benchmark> ON reviewed_at = refreshed_at)";
 
 /// Stores the rows of `latest` for the people $1, and moves them in the counts of `<name>_groups`.
 /// For everybody, that table must be empty, so that a full refresh also repairs wrong counts.
@@ -73,6 +74,12 @@ INSERT INTO <groups> (dimensions, people, brackets, bracket_counts)
 SELECT dimensions, sum(people), array_agg(bucket) FILTER (WHERE people > 0), array_agg(people) FILTER (WHERE people > 0)
 FROM counted GROUP BY 1
 ON CONFLICT (dimensions) DO UPDATE SET (people, brackets, bracket_counts) = (excluded.people, excluded.brackets, excluded.bracket_counts)";
+
+/// Gives one group the time of this refresh. A session that still has the library of 0.14.0 empties
+/// the queue without updating the counts, which would then include people who have withdrawn. Its
+/// refresh leaves no group with its time, so readers ignore the counts until they are stored again.
+const MARK_CURRENT: &str = "
+UPDATE <groups> SET reviewed_at = now() WHERE dimensions = (SELECT min(dimensions) FROM <groups> WHERE people > 0)";
 
 const FORGET: &str = "DELETE FROM <people> WHERE true; DELETE FROM <groups> WHERE true";
 
@@ -227,6 +234,7 @@ pub fn refresh(name: &BenchmarkName, edges: Option<&Edges>, full: bool) -> bool 
     }
     let (statement, arguments) = after_latest(name, edges, people.as_deref(), STORE);
     name.read_many(|| query::execute(&statement, &arguments));
+    query::execute(&name.sql(MARK_CURRENT), &[]);
 
     // No trigger reports that an account has become permanent, or that the setting for anonymous
     // accounts has changed. So they stay in the queue, and each read decides about them.
