@@ -65,12 +65,14 @@ export function previewRevert(client: Queryable, target: string, options: Revert
  * @example await revertChanges(pool, "posts", { context: requestId });
  */
 export async function revertChanges(client: Queryable, target: string, options: RevertOptions): Promise<RevertLine[]> {
-  // The preview comes first, because postgres.js rolls a transaction back after any failed query, even one behind a savepoint.
-  await requireConfirmed(client, target, options);
+  const revert = (): Promise<RevertLine[]> => callRevert(client, target, options, { dryRun: false });
+  const inTransaction = await isInTransaction(client);
+  // postgres.js rolls a transaction back after any failed query, even one behind a savepoint, so a transaction previews first.
+  if (inTransaction) await requireConfirmed(client, target, options);
   try {
-    return await keepingTransaction(client, () => callRevert(client, target, options, { dryRun: false }));
+    return await (inTransaction ? behindSavepoint(client, revert) : revert());
   } catch (error) {
-    // A write that followed the preview may need a confirmation. If the second preview fails too, the first error says why.
+    // A preview shows whether a confirmation is missing. If it fails too, the first error says why.
     await requireConfirmed(client, target, options).catch((refusal: unknown) => {
       if (refusal instanceof ConfirmationRequired) throw refusal;
     });
@@ -116,12 +118,14 @@ async function requireConfirmed(client: Queryable, target: string, options: Reve
   if (!staysWhole && !needed.isSubsetOf(confirmed)) throw new ConfirmationRequired([...confirmed.union(needed)], lines);
 }
 
-/** Runs `work` behind a savepoint if the client is in a transaction. SAVEPOINT would fail outside one. */
-async function keepingTransaction<T>(client: Queryable, work: () => Promise<T>): Promise<T> {
+async function isInTransaction(client: Queryable): Promise<boolean> {
   const [firstStart] = await select<string>(client, "transaction_timestamp()", []);
   const [secondStart] = await select<string>(client, "transaction_timestamp()", []);
-  if (firstStart !== secondStart) return work();
+  return firstStart === secondStart;
+}
 
+/** Keeps the client's transaction usable if `work` fails. */
+async function behindSavepoint<T>(client: Queryable, work: () => Promise<T>): Promise<T> {
   await client.query("SAVEPOINT community_core_revert", []);
   try {
     return await work();
