@@ -605,8 +605,8 @@ $$;
 COMMENT ON FUNCTION create_canonical_pair(regclass, text, text) IS
 $$Stores each pair of a table in one order: a trigger turns (b, a) into (a, b), and a CHECK enforces a < b.
 
-It changes no existing row. It warns about a missing unique key, and about a column whose name may refer to one side of
-the pair. It ignores the names of the columns in the table's option `accepted`, which can be set before this call.
+It changes no existing row. It warns about a missing unique key. It ignores the names of the columns in the table's
+option `accepted`, which can be set before this call.
 
 It sets both columns NOT NULL, unless the column's
 foreign key is ON DELETE SET NULL or SET DEFAULT, or is deferrable without an action. If existing rows cause an error, its
@@ -624,7 +624,7 @@ Errors:
 - 42703: A column does not exist.
 - 42804: The columns have different types.
 - 42883: The type is not sortable.
-- 42P16: The table has a column for each side, such as `user1_note` and `user2_note`, or the ids reference different tables.
+- 42P16: The table has a column for one side, such as `user1_note` beside `user1_id`, or the ids reference different tables.
   Or the ids have roles such as `blocker_id` or `from_id`, and no valid CHECK orders them.
 - 55000: An existing row has the larger id first, or an inheritance child is no canonical pair.
 
@@ -764,7 +764,7 @@ lower bound and the last `upper_bound` are NULL. `contributors` is rounded down,
 Errors:
 - 42501: The caller lacks SELECT on the benchmark's view.
 - 42P01: The benchmark does not exist, or the unqualified name refers to another tenant's benchmark in the side schema.
-- 55000: The benchmark publishes blocks, of which two bars could differ by one person.
+- 55000: The benchmark publishes blocks, of which two bars could differ by one person. Or the source query fails.
 
 Example:
 CREATE TABLE staff (id bigint PRIMARY KEY, salary integer, shares boolean);
@@ -825,6 +825,54 @@ INSERT INTO staff SELECT n, 40000 + 1000 * n, n > 2 FROM generate_series(1, 20) 
 SELECT * FROM community_core.create_bracket_view('pay', 'staff', 'id', 'salary', 'shares');
 SELECT * FROM pay;
 $$;
+COMMENT ON FUNCTION benchmark_table(text, regclass, text, text, text, text[], integer, double precision, double precision, boolean) IS
+$$Creates and refreshes a benchmark, a view of k-anonymous group statistics, from a table or view with one row per person.
+
+A repeated call changes the benchmark, as with `create_benchmark`. The call warns of missing statistics. It blocks writes to
+the table until the transaction ends.
+
+For a view, the call creates triggers on each table whose rows it can trace to one person, by the person's id or through one unique key. It
+refuses the view if another table can end a consent or remove a person's row. Such a table may supply the value or a dimension, and a notice
+reports that it is read only once a day. A later error in the view fails no write, but readers get an error until a refresh succeeds.
+The call warns of a subquery that groups by another key than the person's id, because each write would read its whole table.
+
+Arguments:
+- name: `name` or `schema.name`, of at most 40 bytes. The schema defaults to `community_core.side_schema`, or else to
+  that of the table.
+- target: The table or view, which the caller must own. A view and all relations that it reads must have one owner.
+- subject: The column with the person's id: a uuid, an integer or a string. In a table, it needs a unique index of its own.
+- value: A column, or an expression over the row, that gives a number or a boolean. It runs as the table's owner.
+  Each divisor that is not a constant is wrapped in `NULLIF(divisor, 0)`, so that a division by zero gives NULL.
+- consent: A boolean column or expression, which is treated in the same way. NULL means no.
+- dimensions: Up to 4 columns to group by. None may be named `subject`, `value` or `observed_at`. People with NULL in a
+  dimension count only in wider groups, and a notice reports the column if there are at least k of them.
+- k: The minimum group size, at least `community_core.min_k`.
+- minimum, maximum: The range of the value, which defaults to 0 and 1 for a boolean. Statistics are rounded to steps of at
+  most 1 % of the range, and values outside it are excluded. A range that spans at most 100 disables the protection of dominant values.
+- dry_run: Changes nothing and blocks no writer, but requires a read-write transaction. The call returns the states after
+  all cooldowns. It warns if the real call would start a 30-day cooldown, and reports if former values would stay published.
+
+Returns: The number of people in each `state` that occurs: `included`, `no consent`, `no value`, `outside the range`,
+`waiting`, `in cooldown`, `equal or dominant values` or `not eligible`.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: An argument is invalid, the subject has no unique index, or an expression may read other rows. Or the view could miss a
+  withdrawal, has several rows for one person, or lacks `security_invoker` although `anon` or `authenticated` may use it.
+  Or the table has inheritance children, or a dimension compares without case.
+- 2BP01: The dimensions change while a view reads the benchmark.
+- 40001: Under REPEATABLE READ, people or consents have changed since the snapshot.
+- 42501: The caller does not own the target, or the view reads a relation of another owner.
+- 42703: A column does not exist.
+- 42804: The subject, the value or the consent has the wrong type.
+- 42710: Another benchmark or bracket view publishes the same column.
+- 42710, 42P07: The name, or that of one of the benchmark's relations, is in use.
+
+Example:
+CREATE TABLE staff (id bigint PRIMARY KEY, salary integer, shares boolean);
+INSERT INTO staff SELECT n, 40000 + 1000 * n, n > 2 FROM generate_series(1, 20) AS n;
+SELECT * FROM community_core.benchmark_table('pay', 'staff', 'id', 'salary', 'shares');
+$$;
 COMMENT ON FUNCTION benchmark(text) IS
 $$Returns the published groups of a benchmark.
 
@@ -844,9 +892,47 @@ value would make up nearly all of it. `released_at` is the day (UTC) on which th
 Errors:
 - 42501: The caller lacks SELECT on the benchmark's view.
 - 42P01: The benchmark does not exist, or the unqualified name refers to another tenant's benchmark in the side schema.
+- 55000: The source query fails.
 
 Example:
 SELECT dimensions, contributors, average, median FROM community_core.benchmark('public.by_stage') ORDER BY dimensions;
+$$;
+COMMENT ON FUNCTION benchmark_coverage(text) IS
+$$Returns the reason why each group of a benchmark is not published.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+
+Returns: `reason` is NULL for a published group. `people rest` means the 30-day cooldown, which ends for enough people
+on `back_on`. Only the owner sees `people` (who consent), `published` (who are in the statistics), and the groups with another
+reason: `too few people`, `too few people for a total`, `equal values`, `a value dominates`, `people are in wider groups`,
+`waiting for the monthly deal`, `below min_coverage`, `margin of error above max_error`, `brackets are too wide`,
+`values are beyond the edges`, `not refreshed for two days`, or `this transaction has withdrawn a member`.
+
+Errors:
+- 42501: The caller lacks SELECT on the benchmark's view.
+- 42P01: The benchmark does not exist, or the unqualified name refers to another tenant's benchmark in the side schema.
+- 55000: The source query fails.
+
+Example:
+SELECT dimensions, reason, people FROM community_core.benchmark_coverage('public.by_stage') ORDER BY dimensions;
+$$;
+COMMENT ON FUNCTION benchmark_shares(text) IS
+$$Returns the share of each published group's people that its statistics include.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+
+Returns: `share` is rounded down to tenths, and counts the group's people at the last refresh. A share that changes can
+reveal that somebody has taken part.
+
+Errors:
+- 42501: The caller lacks SELECT on the benchmark's view.
+- 42P01: The benchmark does not exist, or the unqualified name refers to another tenant's benchmark in the side schema.
+- 55000: The source query fails.
+
+Example:
+SELECT dimensions, share FROM community_core.benchmark_shares('public.by_stage') ORDER BY dimensions;
 $$;
 COMMENT ON FUNCTION benchmark_position(text) IS
 $$Returns the caller's position in each published group that the caller belongs to.
@@ -867,7 +953,7 @@ groups with the most dimensions come first.
 Errors:
 - 42501: The caller lacks EXECUTE, or SELECT on the benchmark's view.
 - 42P01: The benchmark does not exist, or the unqualified name refers to another tenant's benchmark in the side schema.
-- 55000: The subjects are not uuids, and the option `subjects_are_users` is off.
+- 55000: The subjects are not uuids, and the option `subjects_are_users` is off. Or the source query fails.
 
 Example:
 SET request.jwt.claims = '{"sub": "00000000-0000-4000-8000-000000000039"}';
@@ -888,9 +974,29 @@ Errors:
 - 22023: The subject is not an id of the benchmark's type.
 - 42501: The current user has the privileges of neither the owner nor `service_role`.
 - 42P01: The benchmark does not exist, or the unqualified name refers to another tenant's benchmark in the side schema.
+- 55000: The source query fails.
 
 Example:
 SELECT * FROM community_core.benchmark_position_of('public.by_stage', '00000000-0000-4000-8000-000000000039');
+$$;
+COMMENT ON FUNCTION benchmark_accuracy(text, boolean) IS
+$$Compares the published statistics of each group with the true ones, for the benchmark's owner.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+- full: Reads the whole source, including values outside the range. False uses the values of the last refresh, which are all within the range.
+
+Returns: `people` is the number who consent and have a value, and `covered` is the share of them that is published. The
+published statistics of a hidden group are NULL. `is_far` marks an average whose difference exceeds the option `max_error`
+times the true average, and five rounding steps.
+
+Errors:
+- 42501: The caller does not own the benchmark.
+- 42P01: The benchmark does not exist, or the unqualified name refers to another tenant's benchmark in the side schema.
+- 55000: The source query fails.
+
+Example:
+SELECT dimensions, people, published_average, is_far FROM community_core.benchmark_accuracy('public.by_stage') ORDER BY dimensions;
 $$;
 COMMENT ON AGGREGATE k_anonymous_percentile(uuid, numeric, double precision, integer) IS
 $$Returns the mean of the k values around a percentile, from the largest value of each person.

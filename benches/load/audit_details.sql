@@ -1,4 +1,4 @@
--- Adds the column of docs/audit.md for the details of a request to a log of costs.sql.
+-- Adds the column of docs/details/audit-recording.md for the details of a request to a log of costs.sql.
 ALTER TABLE ours_narrow_audit.audit_log ADD details text;
 SELECT community_core.create_audit_log('ours_narrow_audit.audit_log', erasable => '{actor_id,context,old_data,new_data,details}');
 ALTER TABLE ours_narrow_audit.audit_log ALTER details SET DEFAULT CASE
