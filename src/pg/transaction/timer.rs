@@ -11,6 +11,7 @@ use pgrx::pg_sys::panic::CaughtError;
 use pgrx::prelude::*;
 use std::cell::Cell;
 use std::ffi::c_int;
+use std::mem::DropGuard;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -52,15 +53,16 @@ impl Timer {
         self.has_cancelled.store(false, Ordering::SeqCst);
         let running = Cell::new(None);
         let stop = || running.take().map(|id| self.stop(id));
+        // After an ERROR in `work`, the timer is still running, also if the error is raised again.
+        // Stopping it this late is safe, because the rollback does not process cancel requests.
+        let stop_after_error = DropGuard::new((), |()| _ = stop());
         let result = subtransaction::run(true, || {
             running.set(Some(self.start(first, interval)));
             let result = work();
             stop();
             result
         });
-        // After an ERROR in `work`, the timer is still running. Stopping it this late is safe,
-        // because the rollback does not process cancel requests.
-        stop();
+        drop(stop_after_error);
 
         result.map_err(|error| match subtransaction::sql_error_code(&error) {
             PgSqlErrorCode::ERRCODE_QUERY_CANCELED
