@@ -29,8 +29,10 @@ CREATE OR REPLACE FUNCTION @private@.withhold_row(
 RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
 BEGIN
-    -- An error without a table, or with a hint, was written by a trigger for the client.
-    IF detail = '' OR table_name = '' OR hint <> '' OR community_core.is_service() THEN
+    -- An error without a table, or with a hint, was written by a trigger for the client. The
+    -- fixed sentence is that of a feature, whose error carries the row to the log.
+    IF detail IN ('', 'The failing row is shown only in the server''s log.')
+       OR table_name = '' OR hint <> '' OR community_core.is_service() THEN
         RETURN;
     END IF;
     RAISE LOG USING ERRCODE = state, MESSAGE = message, DETAIL = detail;
