@@ -28,4 +28,8 @@ INSERT INTO books VALUES (1);
 ALTER TABLE reviews ADD NOT NULL stars NOT VALID;
 INSERT INTO reviews VALUES (3, 1, 4);
 SELECT test.equal((reviews, average, best_id), (3, 3.0, 1), 'neither flag proves anything about the rows') FROM books;
+
+-- Once it is enforced, this key would delete a book with its best review.
+ALTER TABLE books ADD CONSTRAINT best FOREIGN KEY (best_id) REFERENCES reviews ON DELETE CASCADE NOT ENFORCED;
+SELECT test.fails('ALTER TABLE books ALTER CONSTRAINT best ENFORCED; SET CONSTRAINTS ALL IMMEDIATE', '2BP01');
 \endif
