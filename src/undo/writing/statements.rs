@@ -167,21 +167,71 @@ fn parking_values(target: &UndoTarget, write: &UndoWrite, indexes: &[UniqueIndex
         .collect()
 }
 
-/// Runs the commands in order as one statement, so that foreign keys are checked only after the
-/// last. There is a command for each row if one unique column was shifted up and another one down,
-/// so they cannot be the parts of a WITH, each of which would need half a megabyte.
+/// Runs the commands in order as one statement, so that foreign keys are checked only after the last.
+///
+/// There is a command for each row if one unique column was shifted up and another one down, and
+/// each part of a WITH needs half a megabyte. So the commands run one by one, unless a primary key
+/// is deferrable. A command's key would then also match a row that an earlier command has given that
+/// key, whereas the parts of a WITH do not see each other's rows.
 pub fn run(commands: &[UndoCommand]) {
-    match commands {
-        [] => (),
-        [command] => command.with_rows(|connection, sql| {
-            connection.execute(Repeated::new(sql, command.rows.len()).unpinned(), &[]);
-        }),
-        _ => query::as_one_statement(|execute| {
-            for command in commands {
-                command.with_rows(execute);
+    if commands.len() > 1 && !commands.iter().any(|one| one.target.has_deferrable_key()) {
+        return query::as_one_statement(|execute| {
+            for command in commands.chunks(1) {
+                with_rows(command, execute);
             }
-        }),
+        });
     }
+
+    let rows = commands.iter().map(|command| command.rows.len()).sum();
+    with_rows(commands, |connection, sql| {
+        connection.execute(Repeated::new(sql, rows).unpinned(), &[]);
+    });
+}
+
+/// Passes one SQL statement for the commands to `execute`, with a connection in which it can read
+/// `undo_rows`. That relation spills to a temporary file if it is large.
+fn with_rows(commands: &[UndoCommand], execute: impl FnOnce(&Connection, &str)) {
+    let sql = match commands {
+        [] => return,
+        [one] => one.sql(0, 1),
+        _ => {
+            let part = |(position, command): (usize, &UndoCommand)| {
+                let sql = command.sql(position, commands.len());
+                format!("part{position} AS ({sql} RETURNING 1)")
+            };
+            let parts: Vec<_> = commands.iter().enumerate().map(part).collect();
+            format!(
+                "WITH {} SELECT pg_catalog.count(*) FROM part{}",
+                parts.join(", "),
+                parts.len() - 1
+            )
+        }
+    };
+
+    let fill_and_execute = |rows: &ArgumentRows| {
+        for (position, command) in (0_i32..).zip(commands) {
+            let target = command.target;
+            for batch in command.rows.chunks(100) {
+                pgrx::check_for_interrupts();
+                in_scratch_memory(|| {
+                    for (key, values) in batch {
+                        rows.add(&[
+                            position.into(),
+                            target.encode(key, &target.key).into(),
+                            target.encode(values, &command.columns).into(),
+                        ]);
+                    }
+                });
+            }
+        }
+
+        query::connect(|connection| {
+            rows.register(connection, c"undo_rows");
+            execute(connection, &sql);
+        });
+    };
+    let types = [pg_sys::INT4OID, pg_sys::TEXTOID, pg_sys::TEXTOID];
+    in_scratch_memory(|| with_argument_rows(&types, fill_and_execute));
 }
 
 impl<'a> UndoCommand<'a> {
@@ -195,36 +245,28 @@ impl<'a> UndoCommand<'a> {
         }
     }
 
-    /// Passes the command's SQL to `execute`, with a connection in which it can read `undo_rows`.
-    /// That relation spills to a temporary file if it is large.
-    fn with_rows(&self, execute: impl FnOnce(&Connection, &str)) {
-        let target = self.target;
-        let fill_and_execute = |rows: &ArgumentRows| {
-            for batch in self.rows.chunks(100) {
-                pgrx::check_for_interrupts();
-                in_scratch_memory(|| {
-                    for (key, values) in batch {
-                        rows.add(&[
-                            target.encode(key, &target.key).into(),
-                            target.encode(values, &self.columns).into(),
-                        ]);
-                    }
-                });
-            }
-
-            query::connect(|connection| {
-                rows.register(connection, c"undo_rows");
-                execute(connection, &self.sql());
-            });
-        };
-        in_scratch_memory(|| with_argument_rows(&[pg_sys::TEXTOID; 2], fill_and_execute));
-    }
-
-    fn sql(&self) -> String {
+    /// Returns the SQL of the command at the zero-based `position`, in a statement with a total of
+    /// `commands` commands.
+    fn sql(&self, position: usize, commands: usize) -> String {
         let UndoCommand {
             target, columns, ..
         } = self;
         let table = &target.name;
+
+        // `p1` is the position of a row's command. Omit the filter for a single command, because
+        // the planner assumes that it is selective, and would plan for far too few rows.
+        let rows = match commands {
+            1 => "(SELECT p2, p3 FROM undo_rows)".to_owned(),
+            _ => {
+                format!("(SELECT p2, p3 FROM undo_rows WHERE p1 OPERATOR(pg_catalog.=) {position})")
+            }
+        };
+
+        // PostgreSQL runs data-modifying CTEs in no fixed order. Counting the result of the
+        // previous command forces that one to finish first.
+        let is_due = position.checked_sub(1).map_or("true".to_owned(), |before| {
+            format!("(SELECT pg_catalog.count(*) FROM part{before}) IS NOT NULL")
+        });
 
         let value = |name: &String| {
             let column = &target.columns[name];
@@ -238,19 +280,19 @@ impl<'a> UndoCommand<'a> {
         };
         let names = ident_list(columns.iter());
         let news = columns.iter().map(value).collect::<Vec<_>>().join(", ");
-        let keys = target.keys("undo_rows");
+        let keys = target.keys(&rows);
         let values = target.record(r#"k."audit rest""#, "v", columns);
         let has_key = target.has_key();
 
         match self.operation {
             Operation::Insert => format!(
                 r#"INSERT INTO {table} ({names}) OVERRIDING SYSTEM VALUE
-                   SELECT {news} FROM undo_rows k (key, "audit rest"), {values}"#
+                   SELECT {news} FROM {rows} k (key, "audit rest"), {values} WHERE {is_due}"#
             ),
             Operation::Update => format!(
-                "UPDATE {table} r SET ({names}) = ROW({news}) FROM {keys}, {values} WHERE {has_key}"
+                "UPDATE {table} r SET ({names}) = ROW({news}) FROM {keys}, {values} WHERE {has_key} AND {is_due}"
             ),
-            _ => format!("DELETE FROM {table} r USING {keys} WHERE {has_key}"),
+            _ => format!("DELETE FROM {table} r USING {keys} WHERE {has_key} AND {is_due}"),
         }
     }
 }
