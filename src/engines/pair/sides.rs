@@ -77,14 +77,19 @@ pub fn refuse_roles(table: &Table, pair: &CanonicalPair) {
 /// generated nor accepted. A swap of the ids would give their values to the other person.
 pub fn columns_of_one_side(table: &Table, pair: &CanonicalPair) -> Vec<String> {
     let accepted = accepted(table.oid);
+    let all = columns::all(table.oid);
+    let exists = |name: String| all.iter().any(|column| column.name == name);
     let is_of_one_side = |name: &String| {
         let ids = [&pair.low, &pair.high];
         let marks = marks(name, pair);
         // Beside `user_id` and `friend_id`, `friend_since` dates the whole friendship, and
-        // `action_user_id` identifies its person whichever id is first.
-        let is_person = ids
-            .iter()
-            .any(|id| id.ends_with("_id") && name.ends_with(&format!("_{id}")));
+        // `action_user_id` identifies its person whichever id is first, unless `action_friend_id`
+        // exists too.
+        let is_person = ids.iter().any(|id| {
+            let stem = name.strip_suffix(&format!("_{id}"));
+            id.ends_with("_id")
+                && stem.is_some_and(|stem| !ids.iter().all(|id| exists(format!("{stem}_{id}"))))
+        });
         let is_start = marks.iter().any(|mark| *name == format!("{mark}_since"));
         !marks.is_empty()
             && !is_start
@@ -92,10 +97,11 @@ pub fn columns_of_one_side(table: &Table, pair: &CanonicalPair) -> Vec<String> {
             && !ids.contains(&name)
             && !accepted.contains(name)
     };
-    let stored = columns::all(table.oid)
-        .into_iter()
-        .filter(|one| one.generated.is_none());
-    stored.map(|one| one.name).filter(is_of_one_side).collect()
+    let stored = all.iter().filter(|one| one.generated.is_none());
+    stored
+        .map(|one| one.name.clone())
+        .filter(is_of_one_side)
+        .collect()
 }
 
 /// Returns the parts of the column's name that tell the pair's two ids apart.

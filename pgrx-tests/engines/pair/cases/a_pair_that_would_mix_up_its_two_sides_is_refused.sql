@@ -31,6 +31,7 @@ SELECT test.equal(try(a, b, others), expected, others) FROM (VALUES
     ('user_id', 'friend_id', 'nickname text, friend_nickname text', 'refused'),
     ('user_id', 'friend_id', 'friend_since date, action_user_id int', 'accepted'),
     ('user_id', 'friend_id', 'friend_last_message_id int', 'refused'),
+    ('user1_id', 'user2_id', 'last_read_user1_id int, last_read_user2_id int', 'refused'),
     ('a', 'b', 'line1 text, line2 text', 'accepted'),
     ('a', 'b', 'a_has_asked boolean', 'refused'),
     ('a', 'b', 'FOREIGN KEY (a) REFERENCES users, FOREIGN KEY (b) REFERENCES profiles', 'accepted'),
