@@ -61,7 +61,7 @@ jobs:
         run: |
           apt-get update
           apt-get install -y --no-install-recommends postgresql-common
-          /usr/share/postgresql-common/pgdg/apt.*.sh -y
+          bash /usr/share/postgresql-common/pgdg/apt.*.sh -y
       - uses: actions/cache@v6
         with:
           path: |
