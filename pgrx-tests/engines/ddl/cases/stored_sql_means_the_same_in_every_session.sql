@@ -8,8 +8,10 @@ INSERT INTO rooms VALUES (1);
 SELECT $$day >= '2026-03-01' AND code ~ E'^\\d+' AND stay > '-1 days -2 hours'$$ AS filter,
        $$INSERT INTO bookings SELECT %s + n, 1, day::date, code, stay::interval, 'x'
          FROM (VALUES (1, '2026-03-10', '7', '-25 hours'), (2, '2026-02-10', '7', '1 hour'), (3, '2026-03-10', 'd', '1 hour')) v (n, day, code, stay)$$ AS rows \gset
-SELECT test.commits($$SET DateStyle = 'SQL, DMY'; SET IntervalStyle = sql_standard; SET standard_conforming_strings = off;
+SELECT test.commits($$SET DateStyle = 'SQL, DMY'; SET IntervalStyle = sql_standard;
                       SET quote_all_identifiers = on; SET array_nulls = off; SET transform_null_equals = on$$);
+-- PostgreSQL 19 has only the standard syntax.
+SELECT test.commits('SET standard_conforming_strings = off') WHERE current_setting('server_version_num')::int < 190000;
 
 -- One counter is made in each kind of session, and each kind writes.
 SELECT community_core.create_counter('bookings', 'room_id', 'rooms', 'a', filter => :'filter');

@@ -8,6 +8,7 @@ SELECT current_setting('server_version_num')::int >= 180000 AS has_periods \gset
 \if :has_periods
 CREATE TABLE leases (room int4range, during daterange, user_id int NOT NULL REFERENCES users, PRIMARY KEY (room, during WITHOUT OVERLAPS));
 CREATE TABLE repairs (id int PRIMARY KEY, room int4range, during daterange, body text, FOREIGN KEY (room, PERIOD during) REFERENCES leases);
+SELECT declare_rows('leases', 'user_id', 'own');
 INSERT INTO leases VALUES ('[1,2)', '[2020-01-01,2021-01-01)', 1), ('[1,2)', '[2021-01-01,2022-01-01)', 2);
 INSERT INTO repairs VALUES (1, '[1,2)', '[2021-03-01,2021-03-02)', 'tap');
 SELECT test.holds(min(detail) ~ 'repairs.room has a temporal foreign key to public.leases') FROM test.questions;

@@ -31,5 +31,6 @@ SELECT test.equal((reviews, average, best_id), (3, 3.0, 1), 'neither flag proves
 
 -- Once it is enforced, this key would delete a book with its best review.
 ALTER TABLE books ADD CONSTRAINT best FOREIGN KEY (best_id) REFERENCES reviews ON DELETE CASCADE NOT ENFORCED;
-SELECT test.fails('ALTER TABLE books ALTER CONSTRAINT best ENFORCED; SET CONSTRAINTS ALL IMMEDIATE', '2BP01');
+\ir ../../ddl/session.sql
+SELECT test.is_refused('ALTER TABLE books ALTER CONSTRAINT best ENFORCED', 'best_id');
 \endif

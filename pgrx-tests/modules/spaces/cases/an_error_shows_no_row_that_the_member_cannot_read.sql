@@ -35,7 +35,7 @@ BEGIN
     RAISE EXCEPTION '% passed', call;
 EXCEPTION WHEN check_violation THEN
     GET STACKED DIAGNOSTICS rule = CONSTRAINT_NAME, detail = PG_EXCEPTION_DETAIL;
-    RETURN rule || detail;
+    RETURN rule || replace(detail, 'The failing row is shown only in the server''s log.', '');
 END
 $$;
 SELECT test.equal(test.refusal(relation::regclass, person, call), 'own', call) FROM (VALUES
