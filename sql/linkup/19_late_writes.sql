@@ -31,7 +31,8 @@ LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     payload CONSTANT jsonb := fields -> 'payload';
     person  uuid := fields ->> user_column;
-    named   text;
+    -- It would otherwise have the collation "C" of `relation`, which the index on the customers cannot serve.
+    named   text COLLATE "default";
 BEGIN
     IF person IS NOT NULL THEN
         RETURN person;

@@ -148,7 +148,7 @@ mod tests {
             (
                 As::Service,
                 "SELECT linkup.ingest_stripe_event('evt', 'customer.subscription.updated', '{\"created\": 1800000000,
-                     \"data\": {\"object\": {\"id\": \"sub_1\", \"customer\": \"cus_1\", \"status\": \"past_due\"}}}')".to_owned(),
+                     \"data\": {\"object\": {\"id\": \"sub_9000\", \"customer\": \"cus_9000\", \"status\": \"past_due\"}}}')".to_owned(),
             ),
             (As::Service, format!("UPDATE linkup.users SET state = 'suspended' WHERE id = '{}'", cleo.id)),
             (
