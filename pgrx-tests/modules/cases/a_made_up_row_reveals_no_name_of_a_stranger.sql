@@ -1,4 +1,5 @@
 -- modules: founders,forum
+-- slow
 -- Member 1 passes made-up rows to each function that embeds a person. Account 2 never used the
 -- modules, 3 wrote only a private post in founders, and 4 wrote a public post in both.
 INSERT INTO auth.users (id, raw_user_meta_data) SELECT test.id(n), jsonb_build_object('full_name', 'Person ' || n) FROM generate_series(1, 5) n;

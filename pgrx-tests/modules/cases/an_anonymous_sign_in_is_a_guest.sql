@@ -1,4 +1,5 @@
 -- modules: founders,forum,tenancy
+-- slow
 -- Account 1 uses the modules while anonymous sign-ins are allowed. Then the setting is turned off.
 INSERT INTO auth.users (id, email) SELECT test.id(n), n || '@example.org' FROM generate_series(1, 2) n;
 INSERT INTO founders.consent_preferences (user_id, category, enabled) VALUES (test.id(2), 'messaging', true);

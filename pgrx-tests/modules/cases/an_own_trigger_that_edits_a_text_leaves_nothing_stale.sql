@@ -1,4 +1,5 @@
 -- modules: forum,spaces
+-- slow
 -- The application's AFTER triggers update the row again. One name sorts before the module's triggers, and one after.
 INSERT INTO auth.users (id) VALUES (test.id(1));
 INSERT INTO spaces.spaces (id, slug, name, created_by) VALUES (test.id(10), 'club', 'Club', test.id(1));

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A row's primary key stays in the log after an erasure, so it should be no address and no reference to a person.
 \ir ../report.sql
 \ir ../../engines/audit/warnings.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A board copies the name and the address of its last poster. A page copies the name of its last editor.
 \ir ../report.sql
 \ir ../../engines/audit/warnings.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Events are full, and CHECK constraints limit their sums of tickets and reservations.
 \ir ../reverting.sql
 CREATE TABLE events (id int PRIMARY KEY, seats int NOT NULL, sold int NOT NULL DEFAULT 0, held int NOT NULL DEFAULT 0, CHECK (sold + held <= seats));

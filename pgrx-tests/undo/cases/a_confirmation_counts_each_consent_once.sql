@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Consents and choices are deleted. The consents are partitioned, and the benchmark's source reads them too.
 \ir ../offers.sql
 CREATE TABLE staff (id int PRIMARY KEY, pay int);

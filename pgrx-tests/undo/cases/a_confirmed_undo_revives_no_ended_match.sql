@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The choices of a mutual choice are deleted by mistake, before or after people end their matches.
 \ir ../offers.sql
 \ir ../../support/race.sql

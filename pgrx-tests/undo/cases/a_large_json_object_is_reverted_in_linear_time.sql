@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A script overwrites all 10,000 messages of a translation. A translator corrects one, and puts 5,000 back and overwrites them again.
 -- Comparing the whole object for each key would take minutes.
 \ir ../reverting.sql

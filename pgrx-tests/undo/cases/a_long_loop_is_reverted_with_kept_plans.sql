@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A loop of many transactions makes a revert prepare its statements. Each must still see its own rows.
 \ir ../reverting.sql
 CREATE TABLE shelves (id int PRIMARY KEY);

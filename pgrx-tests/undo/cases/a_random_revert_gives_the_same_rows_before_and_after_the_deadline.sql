@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Random rows are changed or deleted by mistake, and random people leave afterwards. The model of a revert while they are
 -- waiting is the same revert after their erasure.
 \ir ../../engines/person/delay.sql

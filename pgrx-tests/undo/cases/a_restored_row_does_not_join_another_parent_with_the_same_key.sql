@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Seats are deleted. Their teams are then renamed, replaced, restored or loaded again.
 \ir ../reverting.sql
 SET client_min_messages = error;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Mistakes change several columns of a row, and people then change some of them again.
 \ir ../reverting.sql
 CREATE TABLE notes (id int PRIMARY KEY, hidden boolean, language text, subject_type text, "subjectId" int, settings jsonb,

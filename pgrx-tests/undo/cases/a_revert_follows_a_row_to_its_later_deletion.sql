@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Requests update and insert rows, some of which are then deleted, edited or given another key. The
 -- requests are reverted by an owner who is no superuser.
 \ir ../undoing.sql

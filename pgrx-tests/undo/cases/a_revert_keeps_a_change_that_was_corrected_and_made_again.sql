@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- After a mistake, rows get their former state again, and are then changed as the mistake changed them.
 \ir ../reverting.sql
 SET client_min_messages = error;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A blog has no foreign keys. Its comments, notes and tags reference posts by the names of their columns.
 \ir ../reverting.sql
 CREATE TABLE django_content_type (id int PRIMARY KEY, app_label text, model text);

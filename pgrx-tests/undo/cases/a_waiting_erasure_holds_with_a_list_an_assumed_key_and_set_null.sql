@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A loop without a context deletes notes, pictures and diaries. Ada is deleted afterwards, while the log has erase_after.
 -- She has written a diary and a picture, and has edited Bob's picture. The notes reference their pages without a constraint.
 \ir ../../engines/person/delay.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Thirty random steps insert, update or delete a row of cells, or double a column with ALTER TYPE
 -- ... USING. An undo of each write is then tried.
 \ir ../undoing.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A trigger books each change of a quantity in a ledger. Another gives each new club a channel. A web role runs the hints.
 \ir ../reverting.sql
 CREATE TABLE items (id int PRIMARY KEY, quantity int, note text);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Rows are deleted whose secrets, children or large values the log does not have. The owner is no superuser.
 \ir ../reverting.sql
 SELECT format('GRANT CREATE ON DATABASE %I TO authenticated', current_database()) \gexec

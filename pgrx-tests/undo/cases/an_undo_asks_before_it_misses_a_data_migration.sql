@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Private albums are deleted or made public by mistake. A migration then replaces is_private by visibility.
 \ir ../reverting.sql
 CREATE TABLE albums (id int PRIMARY KEY, title text, is_private boolean, unused text);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Triggers on payments charge a wallet, fill an outbox and end sessions. Only payments and shops are audited.
 \ir ../reverting.sql
 CREATE TABLE shops (slug text PRIMARY KEY, changed_at timestamptz);

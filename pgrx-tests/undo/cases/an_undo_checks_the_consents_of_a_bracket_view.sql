@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Only a bracket view reads the consent, so the table has no trigger of a benchmark.
 \ir ../offers.sql
 CREATE TABLE members (id int PRIMARY KEY, pay int, agreed boolean, enabled boolean,

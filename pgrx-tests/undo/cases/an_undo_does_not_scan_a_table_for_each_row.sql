@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A DELETE and an UPDATE of all 500 rows of contacts are undone. The table statistics show which
 -- scans the undo used.
 \ir ../undoing.sql

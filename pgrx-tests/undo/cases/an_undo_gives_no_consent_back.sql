@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The consents of a benchmark and the answers of a mutual choice are audited. People withdraw them,
 -- and the owner tries to undo the withdrawals.
 \ir ../undoing.sql

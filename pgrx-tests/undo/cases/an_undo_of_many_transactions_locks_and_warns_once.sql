@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A job updates each profile twice, and commits after each row. Two of the owners then delete their
 -- accounts, and the job is undone. Afterwards, two sessions undo deletions from a table without a key.
 \ir ../undoing.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A small audited forum has topics, replies, likes and pins, with cascades, a counter and triggers.
 -- Many kinds of transactions are undone: at once, after conflicting changes, and by an app role.
 SET search_path = public, community_core;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Rows are changed by mistake, and some of their owners are deleted afterwards, while the log has erase_after.
 \ir ../../engines/person/delay.sql
 CREATE TABLE posts (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE SET NULL, body text);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Each revert runs once before and once after following its warning's hint.
 \ir ../reverting.sql
 CREATE TABLE tools (id int PRIMARY KEY, code text UNIQUE, settings jsonb);

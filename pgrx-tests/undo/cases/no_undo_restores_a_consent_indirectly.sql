@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Consents are derived by a rollup, by a trigger and by a generated column. People withdraw, and that is undone.
 \ir ../reverting.sql
 \ir ../../support/race.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A script clears the addresses of shared reviews. Their author is marked or deleted while a second session restores them.
 \ir ../reverting.sql
 \ir ../../support/race.sql

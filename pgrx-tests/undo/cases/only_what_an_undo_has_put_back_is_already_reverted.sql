@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Later changes give a value or a row its former state, by chance or on purpose.
 \ir ../reverting.sql
 SET client_min_messages = error;

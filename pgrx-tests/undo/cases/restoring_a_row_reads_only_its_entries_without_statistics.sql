@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The log has never been analyzed. It has 2,000 entries of the table, and as many of a table without a primary key.
 SET search_path = public, community_core;
 CREATE TABLE albums (id int PRIMARY KEY, title text);

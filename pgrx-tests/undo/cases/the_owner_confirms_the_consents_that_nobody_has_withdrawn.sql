@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A script suspends users, which ends their consent to a benchmark. The log has only changed columns.
 \ir ../offers.sql
 \ir ../../support/race.sql

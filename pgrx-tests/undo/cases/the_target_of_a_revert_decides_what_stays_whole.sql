@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Requests change a main table and others, and later changes block the main change.
 \ir ../reverting.sql
 CREATE TABLE authors (id int PRIMARY KEY);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A trigger stamps and counts each payment, also while a request of several transactions is reverted.
 \ir ../reverting.sql
 CREATE TABLE bills (id int PRIMARY KEY, status text, paid_at timestamptz, payments int DEFAULT 0, note text);

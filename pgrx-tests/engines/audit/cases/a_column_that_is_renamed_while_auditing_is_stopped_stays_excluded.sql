@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Auditing of three tables ends, their excluded column is renamed, and auditing starts again.
 SET search_path = public, community_core;
 \ir ../../../support/hints.sql

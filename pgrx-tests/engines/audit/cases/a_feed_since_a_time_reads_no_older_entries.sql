@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A log has 2,000 old entries and a few recent ones. The transaction of the first recent change
 -- writes after a transaction that began later.
 SET search_path = public, community_core;

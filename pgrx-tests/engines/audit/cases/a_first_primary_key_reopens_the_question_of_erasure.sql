@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The audited table visits references users but has no primary key, and the hint of the
 -- audit_erasable warning has been run. Then visits gets a key, and a user is deleted.
 SET search_path = public, community_core;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A session has cached the plans of a counter while posts had one row, and the table then gains
 -- 30,000. Likewise, an audited UPDATE of 300 rows follows two UPDATEs of two rows.
 SET search_path = public, community_core;

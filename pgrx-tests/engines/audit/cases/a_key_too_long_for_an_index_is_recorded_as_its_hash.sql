@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Two audited tables have text keys of about 2,700 characters, too long for the index of the log.
 -- Their rows are written, looked up and erased.
 SET search_path = public, community_core;

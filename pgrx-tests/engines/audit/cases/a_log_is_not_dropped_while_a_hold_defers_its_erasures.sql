@@ -1,4 +1,5 @@
 -- modules: forum
+-- slow
 -- A person and an account are deleted under a legal hold. The log is dropped during the hold, and right after it.
 CREATE TABLE people (id int PRIMARY KEY, name text);
 CREATE TABLE drafts (id int PRIMARY KEY, account uuid REFERENCES auth.users ON DELETE CASCADE, body text);

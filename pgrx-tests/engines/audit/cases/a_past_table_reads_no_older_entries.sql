@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A log has 3,000 old entries of one table and two of another, and gets the index that status()
 -- suggests. The table statistics show how many entries audit_table_at reads for the small table.
 SET search_path = public, community_core;

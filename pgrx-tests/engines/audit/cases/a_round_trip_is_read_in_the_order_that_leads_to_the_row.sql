@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A transaction changes a column and changes it back, so its two entries fit either order. In
 -- baskets, a trigger clears the flag, and its entry is the older one. The rows predate the recording.
 SET search_path = public, community_core;

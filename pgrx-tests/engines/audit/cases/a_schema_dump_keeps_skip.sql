@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- jobs is skipped at once, and mails later. Only a note lists drafts as stopped, as after a skip in an earlier release.
 SET search_path = public, community_core;
 CREATE VIEW test.locks AS SELECT string_agg(relation::regclass || ' ' || mode, ', ') FROM pg_locks

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Secret columns reach audited tables by each call, by migrations and as primary keys. Each of their values contains "hush".
 \ir ../warnings.sql
 CREATE TABLE users (id int PRIMARY KEY, name text, password_hash text, token_price text, code text);

@@ -1,4 +1,5 @@
 -- modules: tenancy
+-- slow
 -- An application adds a token to a table that the module audits, and later drops it.
 SET search_path = tenancy;
 ALTER TABLE customers ADD portal_token text;

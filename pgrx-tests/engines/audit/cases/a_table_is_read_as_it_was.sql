@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A copy of the audited table stock is taken before many changes, and compared with audit_table_at.
 -- An erasure, unaudited writes, missing privileges and TRUNCATE follow.
 SET search_path = public, community_core;

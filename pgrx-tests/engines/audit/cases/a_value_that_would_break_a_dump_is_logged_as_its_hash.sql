@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Small documents have a huge text, or very many levels. Their neighbours are just within the limits.
 SET search_path = public, community_core;
 CREATE TABLE members (id int PRIMARY KEY, settings jsonb, raw json, numbers numeric[], name text DEFAULT 'Ada');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A session caches a fast path that writes entries without SQL. Between inserts
 -- into wallets, the log's indexes, defaults, constraints, triggers and privileges change.
 SET search_path = public, community_core;

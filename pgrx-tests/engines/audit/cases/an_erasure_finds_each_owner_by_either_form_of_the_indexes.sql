@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Entries have random owners in up to four columns, in long and in compact seals. The model is the log's own columns.
 SET search_path = public, community_core;
 CREATE TABLE events (id int PRIMARY KEY, a uuid, b uuid, c uuid, d uuid) WITH (autovacuum_enabled = off);

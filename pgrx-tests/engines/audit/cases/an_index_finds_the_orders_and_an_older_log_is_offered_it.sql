@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A log with 2,000 entries and one erasure is pruned. Then the index that finds erasures in the
 -- seal table is dropped, to imitate an older log.
 SET search_path = public, community_core;

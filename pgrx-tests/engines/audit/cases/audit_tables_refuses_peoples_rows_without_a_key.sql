@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- visits, likes and clicks belong to declared people and have no key. rates has no key either.
 \ir ../warnings.sql
 CREATE TABLE users (id int PRIMARY KEY);

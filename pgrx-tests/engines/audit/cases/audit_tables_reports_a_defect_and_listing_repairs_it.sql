@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The log gets a tenant column. Then it is lost, as in a dump without its schema.
 SET search_path = public, community_core;
 \ir ../logged_words.sql

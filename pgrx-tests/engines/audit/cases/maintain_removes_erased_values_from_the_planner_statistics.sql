@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A log and its seals are analyzed, as autovacuum does, and then random people are deleted. The log
 -- is so small that pg_stats shows every value. Its owner is subject to its row-level security.
 \ir ../../../support/race.sql

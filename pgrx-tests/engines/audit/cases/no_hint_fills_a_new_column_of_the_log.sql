@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The log gets the column tenant_id, by which a policy could show entries to tenants. The owner does
 -- not list the internal table reviews, so no hint may start to fill that column for it.
 \ir ../../../support/hints.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Seven audited tables get a new primary key, by several kinds of migration. In each table, Ann's
 -- row has key 1 and Bob's has key 2, until a migration exchanges the numbers.
 SET search_path = public, community_core;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Each seed runs random writes, migrations, gaps, erasures and a cut on a table in a schema of its own,
 -- and copies the table after every transaction. Some rows are older than the recording, and a
 -- trigger may write its own row. audit_row_at and audit_table_at must return each copy or refuse.

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Two identical tables are audited, one with whole rows and one with changed columns only. Their
 -- histories are compared after the same writes, retention policies and pruning.
 SET search_path = public, community_core;

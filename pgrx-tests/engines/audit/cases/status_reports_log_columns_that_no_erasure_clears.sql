@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The default log gets personal columns, and a custom log has a domain as its actor.
 SET search_path = public, community_core;
 \ir ../logged_words.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Migrations replace a view and set its option afterwards, drop the key of a link, and drop a link after a write through it.
 \ir ../shop.sql
 \set by_profile 'SELECT u.id, salary AS amount, EXISTS (SELECT FROM consents WHERE profile_id = p.id AND NOT is_revoked) AS agrees, 0 AS place FROM users u JOIN profiles p ON p.user_id = u.id'

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A migration creates a benchmark of sixty users, and sets its option brackets.
 \ir ../salaries.sql
 CREATE FUNCTION shown_in_brackets() RETURNS bigint LANGUAGE sql AS $$

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The edges change, the table forces its policies, and the column is published twice.
 \ir ../brackets.sql
 \set run 'psql -qX -o /dev/null 2>&1 -c'

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The value casts a text to a number. A bulk load stores one text that is no number, so each full refresh fails.
 \ir ../clock.sql
 CREATE TABLE users AS SELECT n AS id, (100 + 3 * n)::text AS answer, now() + interval '1 year' AS valid_until, 50 + n AS age FROM generate_series(1, 20) AS n;

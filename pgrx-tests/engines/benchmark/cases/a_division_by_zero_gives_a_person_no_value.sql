@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A benchmark publishes a ratio. An earlier release created it without protection, and then some divisors become zero.
 \ir ../salaries.sql
 ALTER TABLE users ADD months integer DEFAULT 12, ADD rate real DEFAULT 2, ADD price money DEFAULT 2;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The record of who was published is dropped without drop_benchmark: with its schema, by name, and with the consent table.
 \ir ../salaries.sql
 SET client_min_messages = error;

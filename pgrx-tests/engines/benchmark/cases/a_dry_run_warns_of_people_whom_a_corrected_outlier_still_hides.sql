@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- One absurd salary keeps the 30 people of a city out of a benchmark. The salary is corrected, and
 -- benchmark_table is called again, with and without dry_run.
 \ir ../salaries.sql

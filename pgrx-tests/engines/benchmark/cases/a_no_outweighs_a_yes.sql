@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Five people are published, and their consent table then loses its unique key. Some of them get
 -- both a yes and a no, until a view of their latest answers replaces the table.
 \ir ../staff.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A view averages each user's orders, and reads the consent through the profile. Each block has five people.
 \ir ../../../support/race.sql
 GRANT ALL ON test.other TO PUBLIC;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Of 51 people, some have the same bonus, and the others 6,000 or more. The mean of four zeros and one bonus would reveal that bonus.
 CREATE TABLE staff (id int PRIMARY KEY, bonus int, agreed boolean);
 CREATE FUNCTION quantiles(sharing int, shared int, sign int, spread int) RETURNS SETOF numeric[] LANGUAGE plpgsql AS $$

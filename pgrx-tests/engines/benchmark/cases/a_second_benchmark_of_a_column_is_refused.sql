@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../community.sql
 ALTER TABLE scores ADD age integer;
 CREATE VIEW renamed AS SELECT id, score AS points, age FROM scores;

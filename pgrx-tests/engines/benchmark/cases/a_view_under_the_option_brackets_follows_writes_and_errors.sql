@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A benchmark of a view publishes brackets. The view casts a text to a number.
 \ir ../shop.sql
 UPDATE profiles SET town = 100 + 3 * id;

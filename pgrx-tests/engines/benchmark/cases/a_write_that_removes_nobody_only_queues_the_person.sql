@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Nobody has a block yet, so every write that runs the trigger's query leaves a withdrawal row, which
 -- would hide the block that a concurrent refresh forms. The partition has other column numbers.
 CREATE DOMAIN amount AS numeric;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A view casts a text to a number, and one user's text is no number.
 \ir ../../../support/race.sql
 \ir ../shop.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- People withdraw from a benchmark through an audited consent table and through a flag behind a
 -- view, and one deletes a like. An undo is tried for each of these, and for harmless edits.
 \ir ../staff.sql

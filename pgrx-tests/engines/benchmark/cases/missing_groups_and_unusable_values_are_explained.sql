@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- People without a city get no row, a town of six hides every job, and a duration is no number.
 \ir ../salaries.sql
 \set run 'PGOPTIONS= psql -qX -o /dev/null 2>&1 -c'

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../community.sql
 CALL define(maximum => NULL);
 CALL form_block(1);

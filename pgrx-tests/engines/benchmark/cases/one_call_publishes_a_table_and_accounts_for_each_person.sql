@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- benchmark_table publishes the salaries of 70 users, ten of whom are excluded for various reasons.
 -- It is also called with expressions, with invalid arguments and by other roles.
 \ir ../salaries.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 \ir ../companies.sql
 SELECT test.equal(compare(dry_run => true), '{"included": 360}'), test.equal(to_regclass('peers'), NULL, 'the view after a dry run');
 \set said `psql -qX -o /dev/null -c 'SET client_min_messages = notice' -c 'SELECT compare()' -c 'SELECT compare()' 2>&1`

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The option brackets is set and reset during a wait. Then edges and values change in ways that would narrow the brackets.
 \ir ../clock.sql
 \ir ../salaries.sql

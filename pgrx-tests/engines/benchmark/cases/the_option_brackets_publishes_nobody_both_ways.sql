@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Sixty users are published in blocks, and twenty more arrive. Their owner, who is no superuser,
 -- switches to brackets and back.
 \ir ../../ddl/session.sql

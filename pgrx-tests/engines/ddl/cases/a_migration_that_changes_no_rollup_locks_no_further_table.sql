@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A request has a write lock on the child or the parent of a rollup. Migrations that change nothing
 -- for the rollup pass it. The others wait for it before they lock the other table.
 \ir ../../../support/race.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Some comparisons of citext would become case-sensitive when their SQL is stored. Each feature gets
 -- each of them, and then the form that the hint suggests.
 \ir ../session.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A migration gives a column or table a new name, and passes the old name to one that has another
 -- role in the same kind of feature.
 \ir ../session.sql

@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 -- A space bans three domains. A member posts titles in which these domains, or similar ones,
 -- directly adjoin Chinese, Japanese or Korean text.
 INSERT INTO auth.users (id, email) SELECT test.id(n), 'p' || n || '@example.org' FROM generate_series(1, 2) n;

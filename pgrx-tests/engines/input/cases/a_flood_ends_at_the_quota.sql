@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 -- A member uses up the daily quota of posts, and tries to get more by deleting posts and changing
 -- settings. Then lower quotas apply in four modules, and two sessions post at once.
 INSERT INTO auth.users (id, email) SELECT test.id(n), 'p' || n || '@example.org' FROM generate_series(1, 3) n;

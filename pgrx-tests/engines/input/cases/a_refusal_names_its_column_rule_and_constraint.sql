@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 -- A member writes invalid values to tables of four modules. test.refused checks the constraint
 -- name, column name and message of an error.
 INSERT INTO auth.users (id, email) SELECT test.id(n), 'p' || n || '@example.org' FROM generate_series(1, 3) n;

@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 -- Script links and harmless links are given as avatars, directly and in sign-up metadata. Finally,
 -- automod compares a banned international domain with its other spellings.
 INSERT INTO auth.users (id, email) SELECT test.id(n), 'p' || n || '@example.org' FROM generate_series(1, 3) n;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A database without modules is given to an ordinary role, which uses the extension and adds a
 -- trigger to one of its state tables. Then a superuser takes the database back.
 SELECT :'DBNAME' || '_app' AS app \gset

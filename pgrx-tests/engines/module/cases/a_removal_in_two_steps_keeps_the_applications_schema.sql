@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A module is installed in the empty schema public. It is removed, and its data is dropped later.
 SELECT community_core.install_module('forum', 'public');
 SELECT community_core.remove_module('public');

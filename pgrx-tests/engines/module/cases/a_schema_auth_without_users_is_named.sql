@@ -1,3 +1,4 @@
+-- slow
 -- The database has its own schema auth, without a table users. Installing the forum is tried before
 -- and after that schema is renamed.
 CREATE SCHEMA auth;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Tenancy is installed in a schema whose name contains the installer's placeholder @private@. A
 -- function is dropped, and a second install_module repairs it.
 SELECT community_core.install_module('tenancy', 'a@private@<x>');

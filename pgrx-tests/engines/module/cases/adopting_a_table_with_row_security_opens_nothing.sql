@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The application's posts have only the module's columns, and only their authors read them.
 SELECT community_core.install_module('identity');
 INSERT INTO auth.users (id) VALUES (test.id(1)), (test.id(2));

@@ -1,4 +1,5 @@
 -- modules: founders
+-- slow
 -- A catch-up step updates two rows, and another session has locked the second. While catch_up()
 -- retries, a third session updates the first row.
 CREATE EXTENSION dblink;

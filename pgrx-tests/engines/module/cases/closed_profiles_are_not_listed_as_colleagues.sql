@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Ada (1) and Ben (2) work for Acme. The application's policy shows each only their own profile.
 SELECT community_core.install_module('identity');
 INSERT INTO auth.users (id) VALUES (test.id(1)), (test.id(2));

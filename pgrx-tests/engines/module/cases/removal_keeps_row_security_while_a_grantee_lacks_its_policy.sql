@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Guests and members could read four tables before the adoption. The owner then narrows, drops or
 -- replaces the policy select_as_before of three.
 SELECT community_core.install_module('identity');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Four people like, withdraw and unmatch at random, while the side table is rebuilt in each way. The
 -- model has a row for each yes that can still make a match.
 \ir ../../../support/race.sql

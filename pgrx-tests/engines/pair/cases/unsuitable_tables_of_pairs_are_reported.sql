@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The canonical pair in chats first lacks a unique key, and then has a NOT NULL column whose
 -- foreign key is ON DELETE SET NULL. The hint of status() is run for each.
 CREATE TABLE users (id integer PRIMARY KEY);

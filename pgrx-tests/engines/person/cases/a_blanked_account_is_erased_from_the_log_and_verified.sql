@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- An application clears a user's email address instead of deleting the row. The address remains in
 -- the log, in another user's post and in mails; verify_erasure runs before and after erase_person.
 SET search_path = public, community_core;

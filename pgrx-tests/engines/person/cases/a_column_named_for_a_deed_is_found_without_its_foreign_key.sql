@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Three audited tables have columns such as "performedBy" and "sortBy", without foreign keys.
 -- status() is read, and a user whose id is in these columns is deleted.
 SET search_path = public, community_core;

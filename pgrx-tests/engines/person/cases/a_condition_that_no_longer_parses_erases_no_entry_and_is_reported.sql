@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- No migration may drop the function of a condition, so the test renames it in the catalog. Team 1's note must not count as user 1's.
 \ir ../removal.sql
 CREATE FUNCTION is_user(kind text) RETURNS boolean LANGUAGE plpgsql IMMUTABLE AS $$ BEGIN RETURN kind = 'User'; END $$;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The column profiles.age is declared as a person's id, and erase_person is called for a user who
 -- still exists. A table declared as holding nobody's data then gains a foreign key to users.
 CREATE TABLE users (id int PRIMARY KEY);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- User 1 and admin 1 exist. announcements.author_id references admins, but the other tables have the ids of users.
 SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY);

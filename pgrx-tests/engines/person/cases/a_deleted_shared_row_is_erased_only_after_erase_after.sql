@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Ada is erased, and her shared article stays. Somebody deletes it much later, which erase_after leaves time to revert.
 \ir ../delay.sql
 CREATE TABLE articles (id int PRIMARY KEY, author_id int, body text);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Migrations rename and drop the personal columns of comments, and the phone number of a shop, which is not personal.
 \ir ../removal.sql
 ALTER TABLE comments ADD shop_phone text;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- User 1 and team 1 each have a note and an action. The model Team has set its own table name.
 \ir ../../../support/hints.sql
 SET search_path = public, community_core;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Employees and guests share a log with the users. Only the guests have uuids.
 \ir ../removal.sql
 CREATE TABLE employees (id int PRIMARY KEY);

@@ -1,4 +1,5 @@
 -- modules: forum
+-- slow
 -- A log is under a legal hold. A user and an account are deleted and
 -- retention removes a visit; then the hold is lifted.
 CREATE TABLE users (id int PRIMARY KEY);

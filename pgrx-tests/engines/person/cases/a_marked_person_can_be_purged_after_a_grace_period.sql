@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- An application marks Ada, deletes her diary a month later, and anonymizes her row only after three months.
 \ir ../removal.sql
 SELECT set_option('users', 'deleted_if', 'deleted_at IS NOT NULL');

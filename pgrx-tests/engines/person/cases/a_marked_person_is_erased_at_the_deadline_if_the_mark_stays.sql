@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Users are marked as deleted in a log without erase_after. Some lose their mark, and one is deleted later.
 \ir ../removal.sql
 SELECT set_option('users', 'deleted_if', 'deleted_at IS NOT NULL');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- User 1, admin 1 and team 1 each own a page. Page 1 and team 1 each have a file.
 \ir ../../../support/hints.sql
 SET search_path = public, community_core;

@@ -1,4 +1,5 @@
 -- modules: linkup
+-- slow
 -- A user's safety report contains their name in JSON that is nested 500 levels deep, beyond today's
 -- limit. The user is deleted.
 INSERT INTO linkup.users (id, phone_e164, phone_hash, first_name, last_name, birthday, sms_consent, age_consent, terms_consent, privacy_consent)

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The only foreign key from leaves to users is requested_by, which could mean the row's subject or
 -- just who acted. Its line is answered with 'no', and then with 'own'.
 \ir ../answers.sql

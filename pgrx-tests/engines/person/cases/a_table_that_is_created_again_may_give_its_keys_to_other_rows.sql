@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The audited table notes is dropped and created again, and most of its ids now belong to other
 -- users' notes. Then two users are deleted, one of them without an erasure.
 \ir ../leftovers.sql

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- activity.actor_id references the table that actor_type names. Each application spells that name differently.
 \ir ../../audit/warnings.sql
 CREATE TABLE shop_users (id int PRIMARY KEY);

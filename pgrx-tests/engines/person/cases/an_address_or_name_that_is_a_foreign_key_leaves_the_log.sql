@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Public comments reference their author and their reviewer by email address. Ada has changed hers once.
 SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY, email text UNIQUE);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Three audited tables with rows of Ann and Bob get new primary keys, between updates. Then Ann is
 -- deleted and Bob is erased.
 SET search_path = public, community_core;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- An audited project and its task pass from Tomas (user 2) to Ines (user 1), who has also entered a
 -- patient. Ines is deleted first, and Tomas last.
 CREATE TABLE users (id int PRIMARY KEY);

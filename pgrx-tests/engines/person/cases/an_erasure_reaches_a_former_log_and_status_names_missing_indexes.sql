@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The table notes moves to a new log, and a user with an entry in the old log is deleted. Then the
 -- new log's statistics are set to a million rows.
 SET search_path = public, community_core;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The tables alerts and visits are audited for a while, and then skipped. Only afterwards are they
 -- added to the personal data map, and a user is deleted.
 CREATE ROLE :"DBNAME";

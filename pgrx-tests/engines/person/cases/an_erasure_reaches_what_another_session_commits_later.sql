@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A user is deleted while a second session has uncommitted rows of theirs, and maintain() runs on
 -- the following days. Another user's erasure then meets a concurrent erasure and a rewrite of the
 -- log.

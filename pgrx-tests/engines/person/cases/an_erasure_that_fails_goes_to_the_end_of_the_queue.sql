@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A trigger on the log makes the erasure of the first of four users hang, and later fail.
 SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY, name text);

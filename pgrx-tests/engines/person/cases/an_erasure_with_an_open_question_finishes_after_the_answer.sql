@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A physician is deleted before the questions about patients, diaries and files have answers. They come 40 days later.
 SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY, body text);

@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 -- A member writes her name into a space, an event and a workshop. Deleting her account redacts
 -- these rows, which adds entries to spaces.audit_logs.
 INSERT INTO auth.users (id, email, raw_user_meta_data) VALUES (test.id(1), 'chiara.rossi@example.org', '{"full_name": "Chiara Rossi"}');

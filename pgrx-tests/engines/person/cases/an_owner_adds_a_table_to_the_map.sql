@@ -1,4 +1,5 @@
 -- modules: forum
+-- slow
 -- An application has its own tables orders and items beside the forum. An account is exported as
 -- their columns are declared, renamed and undeclared.
 INSERT INTO auth.users (id) VALUES (test.id(1)), (test.id(2));

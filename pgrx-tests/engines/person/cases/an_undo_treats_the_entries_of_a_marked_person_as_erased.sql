@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- One mistake changes everybody's rows. Ada is then marked as deleted, and that is reverted too.
 \ir ../removal.sql
 SELECT set_option('users', 'deleted_if', 'deleted_at IS NOT NULL');

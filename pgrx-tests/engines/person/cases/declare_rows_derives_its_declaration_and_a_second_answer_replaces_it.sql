@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Tables with a secret, a polymorphic key and a referenced poll get one answer after another.
 CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE polls (id int PRIMARY KEY, body text);

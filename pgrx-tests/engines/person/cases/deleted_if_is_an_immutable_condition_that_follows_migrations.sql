@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The option gets invalid values, is set after a user was marked, and is then renamed, dumped and removed.
 \ir ../removal.sql
 SELECT test.fails(format($$SELECT set_option('users', 'deleted_if', %L)$$, condition), '22023')

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Members have audited orders, delivery stops and reviews, directly or through parent rows. One
 -- transaction deletes three members, but rolls one deletion back and inserts another member again.
 CREATE TABLE members (id bigint PRIMARY KEY, name text);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A topic copies the name of its last poster, whose key erases nothing. No key leads from a country to a person.
 \ir ../removal.sql
 CREATE TABLE topics (id int PRIMARY KEY, last_poster_id int REFERENCES users ON DELETE SET NULL, last_poster_name text);

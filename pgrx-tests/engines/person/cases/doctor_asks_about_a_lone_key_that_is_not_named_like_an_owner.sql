@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Each table has one key to employees. Those of patients and pupils suggest that the rows describe somebody else.
 \ir ../answers.sql
 CREATE TABLE employees (id int PRIMARY KEY, login text UNIQUE);

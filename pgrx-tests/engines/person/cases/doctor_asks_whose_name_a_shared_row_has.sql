@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Reviews and books are shared. A review copies its user's name, but the author of a book is somebody else.
 \ir ../removal.sql
 CREATE TABLE reviews (id int PRIMARY KEY, user_id int REFERENCES users ON DELETE SET NULL, author_name text, shop_name text);

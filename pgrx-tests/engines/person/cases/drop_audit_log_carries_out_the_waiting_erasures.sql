@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Ada is marked and Bob is deleted. Before their deadline, the log is dropped, or the people are undeclared.
 \ir ../removal.sql
 SELECT set_option('users', 'deleted_if', 'deleted_at IS NOT NULL'), set_option('users', 'is_actor', 'on');

@@ -1,4 +1,5 @@
 -- modules: all
+-- slow
 -- With all modules installed, the catalog is searched for columns whose type or name suggests
 -- personal data, and the result is compared with personal_data().
 CREATE VIEW unmapped AS

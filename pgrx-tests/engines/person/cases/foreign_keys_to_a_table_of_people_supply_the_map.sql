@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The table members is declared as the table of people, and others refer to it by id, by name,
 -- through a parent or without a foreign key. Exports are checked as declarations and more tables of
 -- people are added.

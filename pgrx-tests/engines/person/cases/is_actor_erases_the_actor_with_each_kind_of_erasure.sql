@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Six users have edited a comment. They leave without the option, by a DELETE, by a call, after a hold and at a deadline.
 \ir ../removal.sql
 SELECT test.equal(test.finding('erasure_actor'), NULL, 'a question without actors');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Ada is marked and erased. A year later, jobs overwrite and delete her rows, and one deletion is reverted. Bob has come back.
 \ir ../removal.sql
 CREATE TABLE pages (id int PRIMARY KEY, diary_id int NOT NULL REFERENCES diaries ON DELETE CASCADE, body text);

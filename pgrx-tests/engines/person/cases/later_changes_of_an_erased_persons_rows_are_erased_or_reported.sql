@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Bookings outlive their guests under SET NULL, and addresses outlive a guest who is only marked.
 SET search_path = public, community_core;
 CREATE TABLE users (id int PRIMARY KEY, name text, deleted_at timestamptz);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Audited files belong to users through posts, without foreign keys, and are deleted only after
 -- their users. maintain() runs during a legal hold, after it, and 31 days later.
 SET search_path = public, community_core;

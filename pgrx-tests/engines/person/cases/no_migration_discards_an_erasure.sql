@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Ada is marked and Bob is deleted. Migrations then remove what their erasures need.
 \ir ../removal.sql
 SELECT set_option('public_audit.audit_log', 'erase_after', '7 days'), set_option('users', 'deleted_if', 'deleted_at IS NOT NULL');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Ada and Bob have edited each other's diaries, and Cy has edited Ada's. A third session stops Ada's erasure after it has
 -- locked her first entries, until Bob's has begun. Each would then need entries that the other has locked.
 \ir ../removal.sql

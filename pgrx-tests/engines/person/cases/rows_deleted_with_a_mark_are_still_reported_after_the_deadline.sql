@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The transaction that marks Ada deletes her address, which no key leads to. Its entries stay, so status() must go on listing the table.
 \ir ../removal.sql
 CREATE TABLE addresses (id int PRIMARY KEY, street text);

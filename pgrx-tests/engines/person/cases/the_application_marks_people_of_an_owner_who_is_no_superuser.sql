@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The database's owner sets the options. A web role, which can neither read the log nor see all rows, removes the accounts.
 SELECT current_database() || '_web' AS web \gset
 CREATE ROLE :"DBNAME";

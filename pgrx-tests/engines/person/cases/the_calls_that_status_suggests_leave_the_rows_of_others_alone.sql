@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- In a schema without foreign keys, Bob's letter quotes Ada, and prices.stamp_id only looks like a
 -- link to her saved stamps. Calls from the hint of status() are run, and Ada is exported and
 -- deleted.

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Ada and Bob are marked and erased, and their public comments stay. A DELETE then takes Ada's along by mistake.
 \ir ../removal.sql
 ALTER TABLE comments DROP CONSTRAINT comments_user_id_fkey, ADD FOREIGN KEY (user_id) REFERENCES users ON DELETE CASCADE;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- User 1 and team 1 each have a row in every table. The tables name the type column in different ways.
 \ir ../../../support/hints.sql
 SET search_path = public, community_core;

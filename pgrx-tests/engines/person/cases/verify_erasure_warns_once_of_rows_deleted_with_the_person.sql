@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- One transaction deletes a user and rows of two tables that have no link to users. verify_erasure
 -- runs before and after the entries of these rows are erased.
 CREATE TABLE users (id int PRIMARY KEY);

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Each statement is a transaction of its own. All columns with a property leave, and return.
 SET search_path = public, community_core;
 CREATE TABLE members (id int, is_admin boolean, stage int, email text);

@@ -1,4 +1,5 @@
 -- modules: forum
+-- slow
 -- The owner adds columns to the forum's posts, and protects and validates them. Then the module is
 -- repaired, and updated by a release that protects one column less.
 SET search_path = forum, community_core;

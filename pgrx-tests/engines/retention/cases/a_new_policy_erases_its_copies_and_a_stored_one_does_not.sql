@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Policies are created before and after auditing begins. That of logins is as release 0.13.0 stored it.
 SET search_path = public, community_core;
 CREATE TABLE visits (id int PRIMARY KEY, ip text, page text, made_at timestamptz DEFAULT '2020-01-01');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- An anonymize policy sets anonymized_at to now(), so its rows would be due again in every transaction.
 SET search_path = public, community_core;
 CREATE TABLE applicants (id int PRIMARY KEY, name text, anonymized_at timestamptz, applied_on date, writes int DEFAULT 0);

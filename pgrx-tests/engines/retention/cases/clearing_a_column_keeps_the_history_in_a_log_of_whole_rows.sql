@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A policy clears the address of an account whose role has changed. Each entry has that address.
 SET search_path = public, community_core;
 CREATE TABLE accounts (id int PRIMARY KEY, role text, ip text, seen_at timestamptz DEFAULT '2020-01-01');

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Trashed folders expire with their notes. Keys are reused and changed, and notes are moved away at the last moment.
 SET search_path = public, community_core;
 CREATE TABLE folders (slug text PRIMARY KEY, body text, trashed_at date, updated_at timestamptz DEFAULT now());

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The audited table visits has two retention policies, which run before erase_log is turned on. Its
 -- deletions cascade to clicks, which then gets a longer retention period.
 SET search_path = public, community_core;

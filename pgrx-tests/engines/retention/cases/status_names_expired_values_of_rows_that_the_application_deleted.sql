@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The application deletes all rows of two audited tables before their retention policies have run.
 -- Some of the rows had already expired.
 SET search_path = public, community_core;

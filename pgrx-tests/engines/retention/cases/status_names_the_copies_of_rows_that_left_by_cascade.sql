@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Retention deletes an audited ticket, which cascades through an unaudited thread to an audited
 -- reply. erase_log is turned on only afterwards.
 SET search_path = public, community_core;

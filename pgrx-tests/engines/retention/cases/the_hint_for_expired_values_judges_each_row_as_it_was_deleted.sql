@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The application deletes documents itself. Only those that were in the trash for 30 days at that time have expired.
 SET search_path = public, community_core;
 CREATE TABLE documents (id int PRIMARY KEY, body text, trashed_at date);

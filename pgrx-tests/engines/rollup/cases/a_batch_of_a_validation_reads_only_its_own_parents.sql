@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- A rollup over 30,000 posts is created without validation. The table statistics show how many
 -- posts the second validation batch reads.
 CREATE TABLE posts WITH (autovacuum_enabled = off) AS SELECT id, 0 AS likes FROM generate_series(1, 30000) id;

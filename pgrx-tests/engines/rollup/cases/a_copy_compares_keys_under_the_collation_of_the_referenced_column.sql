@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Links copy the note of a tag. Their column and the tags' names have different collations, one of which ignores case.
 SET search_path = public, community_core;
 -- From version 16, even a server without ICU lists the ICU collation "unicode", so look for one that initdb imports.

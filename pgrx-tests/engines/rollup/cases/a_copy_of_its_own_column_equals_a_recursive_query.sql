@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Each zone inherits the surcharges of the zones above it, and other rollups of the same table read that value. A value can
 -- change and change back while one batch is applied, and a zone that moves can read it in between.
 SET search_path = public, community_core;

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Thread 1 has 2,000 links. The test counts what small writes read, and then interleaves the writes of two sessions.
 \ir ../../../support/race.sql
 \set id_type int

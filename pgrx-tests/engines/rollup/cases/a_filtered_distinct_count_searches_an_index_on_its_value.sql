@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The index and the rollup can spell the value or the filter differently.
 CREATE FUNCTION try(value text, filter text, index text) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE

@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Another session deletes a row after a REPEATABLE READ snapshot, and the transaction inserts its key again. The snapshot then
 -- has both rows, and a join on that key stops at either. Under each plan, the values must be right, or 40001 must be raised,
 -- after which a retry must succeed.

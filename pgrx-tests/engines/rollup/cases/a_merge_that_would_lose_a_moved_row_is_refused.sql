@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The table orders is partitioned by state, audited and counted by two rollups. UPDATE statements,
 -- and MERGE statements with various actions, try to move rows between partitions.
 CREATE TABLE shops (id int PRIMARY KEY, orders int NOT NULL DEFAULT 0, unpaid int NOT NULL DEFAULT 0);

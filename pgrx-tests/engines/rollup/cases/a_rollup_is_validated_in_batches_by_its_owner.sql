@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- An owner who is no superuser creates two rollups over 1,200 members without validation. A post is
 -- deleted, and then validate_rollups runs.
 GRANT CREATE ON SCHEMA public TO pg_database_owner;

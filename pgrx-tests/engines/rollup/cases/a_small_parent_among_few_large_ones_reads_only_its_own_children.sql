@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Two boards have 2,000 topics each, so the planner expects every board to be large. For several
 -- aggregates, the test counts the rows read while a third, small board is written.
 CREATE TABLE board (id int PRIMARY KEY, figure numeric DEFAULT 0);

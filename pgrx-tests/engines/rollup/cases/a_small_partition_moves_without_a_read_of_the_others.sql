@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Partitioned tables of 4,000 topics and 12,000 replies have three rollups. Partitions of two rows
 -- are attached and detached, and the rows read from the large partitions are counted.
 CREATE TABLE topic (id int PRIMARY KEY, replies int DEFAULT 0, people int DEFAULT 0, high int) PARTITION BY RANGE (id);

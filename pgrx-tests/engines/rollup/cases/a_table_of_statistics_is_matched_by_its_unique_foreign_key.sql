@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- posts.author references users, but the rollup is stored in a third table. Each call passes only
 -- child_key.
 SET search_path = public, community_core;

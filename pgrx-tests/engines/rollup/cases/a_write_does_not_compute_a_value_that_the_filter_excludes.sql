@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- Only answers of the kind 'number' are numbers. For an answer without a kind, the filter is NULL.
 -- PostgreSQL evaluates the cheapest condition first, so two of the filters are costlier than the cast.
 CREATE FUNCTION try(aggregate text, filter text, index text, expected int[]) RETURNS void LANGUAGE plpgsql AS $$

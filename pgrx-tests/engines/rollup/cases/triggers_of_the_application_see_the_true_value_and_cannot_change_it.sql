@@ -1,4 +1,5 @@
 -- modules: none
+-- slow
 -- The parent has BEFORE triggers that read a count, guard it, or skip the row. Its owner is no superuser.
 SET search_path = public, community_core;
 GRANT CREATE ON SCHEMA public TO authenticated;

@@ -1,4 +1,5 @@
 -- modules: founders
+-- slow
 \set brackets '(SELECT value FROM community_core.options(''founders.irs_by_group'') WHERE name = ''brackets'')'
 SELECT test.equal(:brackets, 'on', 'a new installation');
 

@@ -1,4 +1,5 @@
 -- modules: linkup
+-- slow
 -- User 1 hosts, 2 has the last place, 3 waits and 4 has not answered. They are blocked, turn out to
 -- be minors or leave, and some of their LinkUps are then cancelled.
 \ir ../../../support/consequences/linkup.sql

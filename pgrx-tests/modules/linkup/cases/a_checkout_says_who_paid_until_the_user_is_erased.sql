@@ -1,4 +1,5 @@
 -- modules: linkup
+-- slow
 -- One-time checkouts have no customer. User 2 signs in with account 7.
 \ir ../../../support/consequences/linkup.sql
 INSERT INTO auth.users (id) VALUES (test.id(7));

@@ -1,4 +1,5 @@
 -- modules: linkup
+-- slow
 -- User 6 is erased with various safety records. The server then deletes the row, or registers the number again.
 \ir ../../../support/consequences/linkup.sql
 \set erase 'SELECT test.be(6); SELECT delete_user(test.id(6)); SELECT test.be(''service_role''); '

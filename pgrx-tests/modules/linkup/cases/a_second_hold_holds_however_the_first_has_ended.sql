@@ -1,4 +1,5 @@
 -- modules: linkup
+-- slow
 -- The hard hold of user 2 ends in each possible way. Each way to write a second hold then takes effect, and no
 -- other write revives the first.
 \ir ../../../support/consequences/linkup.sql

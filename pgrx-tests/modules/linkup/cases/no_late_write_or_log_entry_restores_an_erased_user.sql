@@ -1,4 +1,5 @@
 -- modules: linkup
+-- slow
 -- User 2, Zebulon with the number +12025550102, is erased. Webhooks, staff and retention then write
 -- rows about him, and each table is searched for his name and number.
 \ir ../../../support/consequences/linkup.sql

@@ -1,4 +1,5 @@
 -- modules: linkup
+-- slow
 -- Two rows are due in each of four tables, and the application's trigger refuses the update of one.
 \ir ../../../support/consequences/linkup.sql
 INSERT INTO linkups (id, initiator_user_id, region_id, brief, linkup_create_key, acceptance_window_ends_at)

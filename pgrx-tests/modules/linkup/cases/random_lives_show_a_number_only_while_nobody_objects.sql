@@ -1,2 +1,3 @@
 -- modules: linkup
+-- slow
 \ir ../contact_life.sql

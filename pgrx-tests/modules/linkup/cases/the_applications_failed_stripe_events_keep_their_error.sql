@@ -1,4 +1,5 @@
 -- modules: linkup
+-- slow
 -- The application handles invoices itself, and one has failed. A subscription event waits for its customer.
 \ir ../../../support/consequences/linkup.sql
 \ir ../stripe.sql

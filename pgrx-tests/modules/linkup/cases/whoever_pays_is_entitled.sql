@@ -1,4 +1,5 @@
 -- modules: linkup
+-- slow
 -- Users 1 and 2 have gifts, imported subscriptions and subscriptions at Stripe. The customer cus_1 is user 1's.
 \ir ../../../support/consequences/linkup.sql
 \ir ../stripe.sql

@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 -- The server deletes a space with everything in it. Member 4 then gives the old ids to rows in a
 -- space of his own.
 \ir ../staff_site.sql

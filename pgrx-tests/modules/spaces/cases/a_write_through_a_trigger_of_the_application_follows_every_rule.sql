@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 -- The application runs each statement in an INSTEAD OF trigger of a view.
 \ir ../staff_site.sql
 CREATE VIEW test.requests AS SELECT ''::text AS statement;

@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 -- Member 3 has the privilege edit, and rewrites answers of members 2 and 1. The server deletes one
 -- of them. Then the people leave one by one.
 \ir ../staff_site.sql

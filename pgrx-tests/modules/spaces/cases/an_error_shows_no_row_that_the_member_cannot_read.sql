@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 -- A space has content, tickets, a bounty and a webhook. People call functions of the module while
 -- an application's CHECK constraint rejects the rows that these functions write.
 \ir ../../../support/consequences/table.sql

@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 -- Ben moderates a private space and belongs to a public one. He is then banned from the site,
 -- soft-deleted, or an anonymous sign-in, while his token stays valid.
 \ir ../staff_site.sql

@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 -- The catalog is searched for the policies and functions by which a signed-in person writes. Each
 -- must be listed: as one that gives staff no more than a member, or with a statement of the space's
 -- owner, which must leave an entry in the log of the space.

@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 -- Each held post gets random steps. The model knows whether it is approved, and which sanctions hold.
 \ir ../staff_site.sql
 INSERT INTO automod_rules (space_id, rule_type, config) VALUES (test.id(10), 'first_post', '{"count": 1000}');

@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 -- An application fills a space with its own conventions: slugs with dots, custom types of posts and
 -- events, coupon codes with spaces, and JSON documents of its own shape.
 \ir ../../../support/consequences/table.sql

@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 -- An answer and a comment are held for review. They are approved while the answer or question above
 -- them is visible, quarantined or removed. Then the sender of a direct message is shadow-banned.
 \ir ../../../support/consequences/space.sql

@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 -- Dan is staff of the site, and Ada owns the space.
 \ir ../staff_site.sql
 INSERT INTO profiles (id) VALUES (test.id(4));

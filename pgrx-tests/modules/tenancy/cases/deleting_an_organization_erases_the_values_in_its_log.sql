@@ -1,3 +1,4 @@
+-- slow
 -- Four organizations each have a customer, a sale and an activity that name a person. The server
 -- copies the customer of the first to the fourth. The modules' owner is no superuser.
 SELECT 'CREATE ROLE ledger_owner' WHERE to_regrole('ledger_owner') IS NULL \gexec

@@ -1,4 +1,5 @@
 -- modules: tenancy
+-- slow
 -- An admin imports an activity, and the server imports customers with the dates of their last purchases.
 SET search_path = tenancy;
 SET TimeZone = 'UTC';

@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 -- Person 2 has the payout accounts 21 and 22, and person 3 has account 23. A bounty of 50 is funded.
 \ir ../../../../support/consequences/table.sql
 SET search_path = spaces;

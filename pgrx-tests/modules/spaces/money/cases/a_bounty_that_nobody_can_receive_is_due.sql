@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 -- Person 0 sponsors five bounties. Recipient 1 has no payout account, the payout of 2 is queued, that of 3 is under way, and a
 -- worker claims that of 4 during the deletion. Bounty 5 expires.
 \ir ../../../../support/race.sql

@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 -- A late fee, a timeout, another currency and a huge amount change no payment that they should not.
 \ir ../../staff_site.sql
 \ir ../payer.sql

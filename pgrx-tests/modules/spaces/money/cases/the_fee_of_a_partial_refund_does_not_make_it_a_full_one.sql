@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 -- Ben has paid 15 euros for a ticket, and has got 5 back.
 \ir ../../staff_site.sql
 SELECT test.be(2);

@@ -1,4 +1,5 @@
 -- modules: spaces
+-- slow
 -- Each ticket of 80 euros gets random steps. The model knows how much has gone back, and whether the ticket is cancelled.
 SET search_path = spaces, public;
 INSERT INTO auth.users (id) SELECT test.id(n) FROM generate_series(0, 30) AS n;
