@@ -44,7 +44,7 @@ pub fn add_first_trigger(table: Oid) {
     }
 }
 
-/// Runs the installation or upgrade of a module, and then adds [`FIRST`] to the tables that need it.
+/// Runs a change to a module's objects, and then adds [`FIRST`] to the tables that need it.
 /// The module's new triggers would count as the application's until the installer has recorded them.
 pub fn after_installation(schema: &str, install: impl FnOnce()) {
     let restore = DropGuard::new(IS_INSTALLING.replace(true), |was| IS_INSTALLING.set(was));

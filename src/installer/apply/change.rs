@@ -12,6 +12,7 @@
 use super::comments::Comments;
 use super::existing::Existing;
 use super::run_scripts::ScriptRun;
+use crate::engines::rollup::order::after_installation;
 use crate::error;
 use crate::installer::adoption::adopt::{self, AdoptionState};
 use crate::installer::adoption::confirmation::RowCheck;
@@ -145,6 +146,10 @@ impl ModuleChange {
     /// `touched` must include every relation and function that changes, because only those are read
     /// again.
     pub fn apply(self, goal: Goal, touched: &Touched) {
+        after_installation(goal.schema, || self.change_objects(goal, touched));
+    }
+
+    fn change_objects(self, goal: Goal, touched: &Touched) {
         let Goal {
             module,
             schema,

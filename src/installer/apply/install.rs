@@ -54,10 +54,8 @@ pub fn install(module: &'static Module, schema: &str, part: Option<&str>) {
         } else {
             Some(ModuleRun::start(schema, RunKind::Installation))
         };
-        crate::engines::rollup::order::after_installation(schema, || {
-            install_parts(module, schema, parts, |expected, found| {
-                scope_of_installation(schema, installed, parts, expected, found)
-            })
+        install_parts(module, schema, parts, |expected, found| {
+            scope_of_installation(schema, installed, parts, expected, found)
         });
         state::settings::remember();
         if let Some(module_run) = module_run {

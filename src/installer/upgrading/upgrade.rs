@@ -128,10 +128,7 @@ impl Upgrade {
         // To notice dropped columns, event triggers would list all columns with personal data
         // before and after an ALTER TABLE, while our locks block requests. Disable that, since an
         // upgrade drops no column other than a generated one.
-        engines::person::declarations::migrations::unwatched(|| {
-            let schema = self.schema.clone();
-            engines::rollup::order::after_installation(&schema, || self.apply());
-        });
+        engines::person::declarations::migrations::unwatched(|| self.apply());
         if let Some(module_run) = module_run {
             module_run.end(RunOutcome::Finished);
         }
