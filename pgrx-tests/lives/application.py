@@ -118,7 +118,11 @@ class Life:
         for column, aggregate in ("posts.comment_count", "count(*)"), ("posts.top_score", "max(@comments.score)"):
             self.run(f"SELECT community_core.create_rollup('@posts', %s, '{aggregate}', '@comments')", self.name(column))
         self.run("SELECT community_core.create_canonical_pair('@friendships', %s, 'b')", self.name("friendships.a"))
+        self.connection.notices.clear()
         self.run("SELECT community_core.create_mutual_choice('@choices', '{event}', 'chooser', 'target', %s, '@contacts')", self.name("choices.choice"))
+        # A new mutual choice takes two yeses without a match for an ended match. Nobody ends a match here, so the team follows the hint.
+        for call in re.findall(r"To match them all, run (.*)", "".join(self.connection.notices)):
+            self.run(call)
         if "consent_view" in self.traits:
             self.run("CREATE OR REPLACE VIEW side.pay_consents WITH (security_invoker) AS"
                      " SELECT id AS user_id, 'benchmarks' AS category, @users.shares_salary AS enabled FROM @users")
