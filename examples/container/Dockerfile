@@ -37,7 +37,8 @@ COPY --from=build /image/ /
 
 FROM postgres:${PG_MAJOR}-${DEBIAN_RELEASE} AS server
 COPY --from=build /package/ /package/
-RUN dpkg -i /package/*.deb && rm -r /package
+# The build may have got the headers of a newer minor version than this image has. apt then updates the server too.
+RUN apt-get update && apt-get install -y --no-install-recommends /package/*.deb && rm -r /package /var/lib/apt/lists/*
 
 FROM server AS database
 # The official image runs these files once, when it creates the database.
