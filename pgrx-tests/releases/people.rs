@@ -24,6 +24,12 @@ const ANSWERS: &str = "
     FROM (VALUES ('shop.answers', 'member_id'), ('library.books', 'library.loans.book_id')) AS answers (t, c)
     WHERE to_regclass(t) IS NOT NULL";
 
+/// The dumps of 0.4.0 and 0.5.0 have no answers for these tables either.
+const EARLY_ANSWERS: &str = "
+    SELECT community_core.declare_rows(to_regclass(t), c, 'no')
+    FROM (VALUES ('shop.consents', 'user_id'), ('shop.carts', 'member_id')) AS answers (t, c)
+    WHERE to_regclass(t) IS NOT NULL";
+
 /// Returns the tables in the exports of the first people. A refused export has no rows.
 const EXPORTED_TABLES: &str = "
     CREATE FUNCTION pg_temp.exported_tables() RETURNS SETOF text LANGUAGE plpgsql AS $$
@@ -66,6 +72,9 @@ fn an_update_adds_no_row_to_an_export_and_loses_no_waiting_erasure() {
         run(&mut client, "ALTER EXTENSION community_core UPDATE");
 
         run(&mut client, ANSWERS);
+        if matches!(version.as_str(), "0.4.0" | "0.5.0") {
+            run(&mut client, EARLY_ANSWERS);
+        }
         run(&mut client, EXPORTED_TABLES);
         let mut tables = texts(&mut client, "SELECT DISTINCT pg_temp.exported_tables()");
         assert_ne!(tables, [""; 0], "{version}");
