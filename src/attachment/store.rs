@@ -224,14 +224,16 @@ pub fn take<K: FeatureSpec + Clone + Default>(table: Oid) -> Option<K> {
     found
 }
 
-/// Completes a removal that has dropped the attachment's triggers by name: drops its optional
-/// triggers and the copies on partitions. Does nothing if the table still has another trigger of it.
+/// Completes a removal that has dropped some of the attachment's triggers by name. If its first
+/// trigger is among them, the feature has ended, so this drops its other triggers and their copies.
 pub fn drop_remains(attachment: &Attachment) {
     let (engine, table, spec) = (attachment.engine, &attachment.table, &*attachment.spec);
-    let mut optional = spec.triggers();
-    optional.retain(|one| one.is_optional);
-    let required = obsolete_triggers(engine, table, spec, &optional);
-    if required.iter().all(|one| one.table != table.oid) {
+    let has = |triggers: &[Trigger], name: &str| triggers.iter().any(|one| one.name == name);
+    let mut had = spec.triggers();
+    had.retain(|one| has(&attachment.triggers, &one.name));
+    if let Some(first) = had.first()
+        && !has(&trigger::on(&[table.oid]), &first.name)
+    {
         drop_triggers(engine, table, spec, &[]);
     }
 }
