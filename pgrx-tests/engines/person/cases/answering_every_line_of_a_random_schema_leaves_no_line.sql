@@ -56,7 +56,11 @@ BEGIN
             PERFORM declare_rows(line[1], line[2], line[3]), nextval('test.answered');
             answers := answers || line::text;
         END LOOP;
-        PERFORM test.equal(test.listed(), NULL, format('lines in round %s after %s to %s', round, answers, statement));
+        -- The statement offers a key in one direction only. If comments.poll_id was offered for polls and posts.poll_id was
+        -- chosen, the comments are now children of a person's poll, which is a new question.
+        PERFORM test.equal(string_agg(t || ':' || c, ' '), NULL, format('lines in round %s after %s to %s', round, answers, statement))
+        FROM test.lines, concat(t, '.', c, '\M') AS key
+        WHERE coalesce(statement, '') !~ key OR answers ~ key;
         ROLLBACK;
     END LOOP;
 END $$;
