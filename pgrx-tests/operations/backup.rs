@@ -190,7 +190,7 @@ fn one_schema_alone_moves_to_another_database() {
 
 #[test]
 fn a_base_backup_is_rolled_forward_to_the_moment_before_an_accident() {
-    let cluster = Cluster::private(&["fsync = off", "max_wal_senders = 2"]);
+    let cluster = Cluster::private(&["max_wal_senders = 2"]);
     let archive = cluster.directory.join("archive");
     std::fs::create_dir(&archive).expect("the archive");
     if let Some((uid, gid)) = server_user() {
@@ -221,7 +221,6 @@ fn a_base_backup_is_rolled_forward_to_the_moment_before_an_accident() {
             );
         },
         &[
-            "fsync = off",
             &format!("restore_command = 'cp {archive}/%f %p'"),
             "recovery_target_name = 'before the accident'",
             "recovery_target_action = promote",

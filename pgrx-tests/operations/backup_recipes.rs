@@ -27,7 +27,7 @@ SELECT community_core.benchmark_table(
 /// Starts a server with the database `community`, which has a setting, and in which `app_owner` has
 /// run `setup`.
 fn server_with(modules: &str, setup: &str) -> PrivateCluster {
-    let cluster = Cluster::private(&["fsync = off", "wal_level = logical"]);
+    let cluster = Cluster::private(&["wal_level = logical"]);
     cluster.shell("createuser app_owner; createdb -O app_owner community");
     run(
         &mut cluster.connect("community", "postgres"),
@@ -130,7 +130,7 @@ fn the_owner_can_maintain_a_base_backup_and_note_its_lost_commits() {
         |new| {
             cluster.shell(&commands.replace("/backup/base", &format!("{} --no-sync", new.data())))
         },
-        &["fsync = off"],
+        &[],
     );
     restored.up();
     let mut owner = restored.connect("community", "app_owner");
@@ -147,7 +147,7 @@ fn the_owner_can_maintain_a_base_backup_and_note_its_lost_commits() {
 #[test]
 fn the_owner_can_maintain_a_logical_copy_after_the_switch() {
     let publisher = server_with("none", APPLICATION);
-    let subscriber = Cluster::private(&["fsync = off", "wal_retrieve_retry_interval = 50ms"]);
+    let subscriber = Cluster::private(&["wal_retrieve_retry_interval = 50ms"]);
     let host = publisher.directory.display();
     let run_recipe = |heading: &str| {
         let commands = commands_after(PAGE, heading)
@@ -220,7 +220,7 @@ fn only_features_that_were_created_on_a_subscriber_are_reported() {
 
 #[test]
 fn a_standby_reports_a_setting_that_only_the_primarys_configuration_has() {
-    let primary = Cluster::private(&["fsync = off", "community_core.min_k = 9"]);
+    let primary = Cluster::private(&["community_core.min_k = 9"]);
     run(
         &mut primary.connect("postgres", "postgres"),
         "SET community_core.modules = 'none'; SET community_core.min_k = 2; CREATE EXTENSION community_core",
@@ -233,7 +233,7 @@ fn a_standby_reports_a_setting_that_only_the_primarys_configuration_has() {
                  sed -i /community_core.min_k/d {data}/*.conf"
             ));
         },
-        &["fsync = off"],
+        &[],
     );
     standby.up();
 

@@ -5,7 +5,7 @@ use crate::claims::support::cluster::{Cluster, Database};
 
 #[test]
 fn a_job_that_deleted_a_person_disconnects_without_a_crash() {
-    let cluster = Cluster::private(&["fsync = off"]);
+    let cluster = Cluster::private(&[]);
     let database = Database::with_modules(&cluster, "none");
     let mut other = database.connect();
     run(

@@ -129,7 +129,7 @@ fn rounds(usually: u64) -> u64 {
 
 #[test]
 fn whatever_is_killed_while_it_works_everything_is_whole_after_recovery() {
-    let place = Place::new(&["fsync = off", "max_wal_size = 128MB"]);
+    let place = Place::new(&["max_wal_size = 128MB"]);
     let mut chance = Chance(20_261_125);
     for round in 0..rounds(short_or_long(5, 10)) {
         let (name, statements) = WORKS[(round % WORKS.len() as u64) as usize];
@@ -190,7 +190,7 @@ fn wait_for_recovery(cluster: &Cluster, pid: i32) {
 
 #[test]
 fn timeouts_and_cancels_at_any_moment_leave_nothing_half_done() {
-    let place = Place::new(&["fsync = off", "max_wal_size = 128MB"]);
+    let place = Place::new(&["max_wal_size = 128MB"]);
     let mut chance = Chance(1_125);
     let mut seen = std::collections::BTreeMap::new();
     for round in 0..rounds(short_or_long(7, 30)) {
@@ -274,7 +274,7 @@ impl Drop for SmallDisk {
 #[test]
 #[cfg_attr(not(has = "tmpfs"), ignore = "needs tmpfs")]
 fn a_full_disk_is_told_as_one_and_leaves_nothing_half_done() {
-    let cluster = Cluster::private(&["fsync = off", "max_wal_size = 128MB"]);
+    let cluster = Cluster::private(&["max_wal_size = 128MB"]);
     let directory = cluster.directory.join("small").display().to_string();
     let disk = SmallDisk::mount(&directory, "112m");
     if let Some((uid, gid)) = server_user() {
@@ -344,7 +344,7 @@ fn starve(pid: i32) -> bool {
 #[test]
 fn one_backend_that_runs_out_of_memory_leaves_nothing_half_done() {
     // support/memory_cap.sql explains why the statistics are off.
-    let place = Place::new(&["fsync = off", "max_wal_size = 128MB", "track_counts = off"]);
+    let place = Place::new(&["max_wal_size = 128MB", "track_counts = off"]);
     for statement in [
         "INSERT INTO shop.likes SELECT 1, 1 FROM generate_series(1, 400000)",
         "INSERT INTO shop.deeds SELECT 1000 + n FROM (SELECT generate_series(1, 400000) AS n) AS g",

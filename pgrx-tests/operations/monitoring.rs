@@ -122,7 +122,7 @@ fn standby(cluster: &PrivateCluster, port: &str) -> Standby {
 
 #[test]
 fn status_is_told_on_a_standby_as_on_the_primary() {
-    let cluster = Cluster::private(&["fsync = off"]);
+    let cluster = Cluster::private(&[]);
     let database = Database::with_modules(&cluster, sample_modules());
     let _standby = standby(&cluster, "5999");
     let mut config = cluster.config(&database.name, "postgres");

@@ -38,7 +38,7 @@ fn position(client: &mut Client) -> String {
 
 #[test]
 fn a_standby_answers_every_reading_function_and_a_promoted_one_continues_the_chains() {
-    let primary = Cluster::private(&["fsync = off", "max_wal_senders = 4"]);
+    let primary = Cluster::private(&["max_wal_senders = 4"]);
     let database = Database::with_modules(&primary, sample_modules());
     let standby = Cluster::made_by(
         |new| {
@@ -49,13 +49,10 @@ fn a_standby_answers_every_reading_function_and_a_promoted_one_continues_the_cha
                 &[],
             );
         },
-        &[
-            "fsync = off",
-            &format!(
-                "primary_conninfo = 'host={} user=postgres'",
-                primary.directory.display()
-            ),
-        ],
+        &[&format!(
+            "primary_conninfo = 'host={} user=postgres'",
+            primary.directory.display()
+        )],
     );
     std::fs::write(format!("{}/standby.signal", standby.data()), "").expect("the signal");
     standby.up();
@@ -103,9 +100,8 @@ fn a_standby_answers_every_reading_function_and_a_promoted_one_continues_the_cha
 
 #[test]
 fn a_logical_subscriber_gets_counters_and_chains_as_they_are() {
-    let publisher = Cluster::private(&["fsync = off", "wal_level = logical"]);
+    let publisher = Cluster::private(&["wal_level = logical"]);
     let subscriber = Cluster::private(&[
-        "fsync = off",
         "wal_level = logical",
         "max_worker_processes = 16",
         "max_logical_replication_workers = 8",
@@ -177,11 +173,7 @@ fn a_logical_subscriber_gets_counters_and_chains_as_they_are() {
 
 #[test]
 fn a_logical_copy_of_a_log_goes_by_the_notes_that_arrive() {
-    let cluster = Cluster::private(&[
-        "fsync = off",
-        "wal_level = logical",
-        "wal_retrieve_retry_interval = 50ms",
-    ]);
+    let cluster = Cluster::private(&["wal_level = logical", "wal_retrieve_retry_interval = 50ms"]);
     let [here, there] = [(); 2].map(|()| Database::with_modules(&cluster, "none"));
     let (mut client, mut copy) = (here.connect(), there.connect());
     let run = |client: &mut Client, sql: &str| client.batch_execute(sql).expect(sql);

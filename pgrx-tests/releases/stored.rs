@@ -199,7 +199,7 @@ fn the_marked_person_of_0_12_0_is_erased_after_a_restore_with_her_dropped_column
 /// The earlier release called the column `size`, and stored it as text.
 #[test]
 fn a_step_renames_retypes_and_fills_a_column_once() {
-    let cluster = Cluster::private(&["fsync = off"]);
+    let cluster = Cluster::private(&[]);
     let database = Database::with_modules(&cluster, "founders");
     let folder = cluster.directory.join(concat!(
         "sql/founders/migrations/",

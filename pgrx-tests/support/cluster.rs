@@ -38,7 +38,6 @@ impl Cluster {
         Cluster::private(&[
             "shared_preload_libraries = 'pg_cron'",
             "cron.use_background_workers = on",
-            "fsync = off",
         ])
     }
 
@@ -102,7 +101,7 @@ impl Cluster {
 
     fn configure(&self, settings: &[&str]) {
         let mut configuration = format!(
-            "listen_addresses = ''\nunix_socket_directories = '{}'\nmax_prepared_transactions = 10\n",
+            "listen_addresses = ''\nunix_socket_directories = '{}'\nmax_prepared_transactions = 10\nfsync = off\n",
             self.directory.display()
         );
         for setting in settings {

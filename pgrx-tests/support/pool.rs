@@ -37,11 +37,7 @@ impl Drop for Lease {
 }
 
 fn start() -> &'static Cluster {
-    let settings = [
-        "fsync = off",
-        "full_page_writes = off",
-        "max_connections = 200",
-    ];
+    let settings = ["full_page_writes = off", "max_connections = 200"];
     let cluster: &'static Cluster = Box::leak(Box::new(Cluster::start(&settings)));
     at_exit(|| cluster.remove());
     let connect = || Mutex::new(cluster.connect("postgres", "postgres"));

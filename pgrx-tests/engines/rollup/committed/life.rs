@@ -150,7 +150,7 @@ fn a_prepared_transaction_counts_when_it_is_committed() {
 /// makes its own would wait for the transaction it runs in.
 #[test]
 fn applied_rows_count_once_since_their_parent_is_applied_too() {
-    let cluster = Cluster::private(&["wal_level = logical", "fsync = off"]);
+    let cluster = Cluster::private(&["wal_level = logical"]);
     let publisher = Database::with_modules(&cluster, "none");
     let subscriber = Database::with_modules(&cluster, "none");
     let (mut here, mut there) = (publisher.connect(), subscriber.connect());
