@@ -103,7 +103,6 @@ class Checks(MachineTest):
         files = [*self.home.glob("scripts/*"), *self.home.glob("pgrx-tests/**/*")]
         scripts = (file for file in files if file.is_file() and not file.suffix and file.name != "check")
         self.record("bin/cargo", *(str(file.relative_to(self.home)) for file in scripts))
-        (self.home / "target/18").mkdir(parents=True)
 
     def test_a_change_selects_the_tests_of_its_behaviour(self) -> None:
         for file, expected in (
@@ -121,13 +120,12 @@ class Checks(MachineTest):
             return sorted(call for call in self.calls_of(command) if not call.startswith(("setup", "copy-postgres")))
 
         whole = checks(".ci/run")
-        parts = checks(".ci/run lint && .ci/run examples && .ci/run test-15 && .ci/run stock-18")
-        self.assertEqual([call for call in whole if "18" not in call], [call for call in parts if "18" not in call])
-        self.assertEqual([call for call in whole if "18" in call], ["test-stock 18 engines::pair::"])
+        parts = checks(".ci/run lint && .ci/run examples && .ci/run test-15")
+        self.assertEqual(whole, [call for call in parts if "pg18" not in call])
         self.assertLess({"lint", "test-rails 15", "test 15 --quick", "test 15 --remaining"}, set(whole))
 
     def test_ci_fails_if_a_step_fails_in_the_foreground_or_the_background(self) -> None:
-        for script in ("scripts/check-links", "scripts/test-stock", "scripts/types"):
+        for script in ("scripts/check-links", "scripts/test", "scripts/types"):
             self.program(script, "exit 1")
             self.shell(".ci/run", fails=True)
             self.record(script)
