@@ -75,7 +75,9 @@ WITH app_role AS (
     FROM relation r JOIN pg_constraint c ON c.conrelid = r.oid
     WHERE c.contype IN ('c', 'f', 'p', 'u', 'x')
     UNION ALL
-    SELECT 7, r.relnamespace, 'index', r.relname::text, ic.relname::text, pg_get_indexdef(i.indexrelid, 0, true)
+    -- An adopted table may be partitioned, and its indexes are then printed with ON ONLY.
+    SELECT 7, r.relnamespace, 'index', r.relname::text, ic.relname::text,
+           replace(pg_get_indexdef(i.indexrelid, 0, true), ' ON ONLY ', ' ON ')
            || CASE WHEN i.indisvalid THEN '' ELSE ' (invalid)' END
     FROM relation r JOIN pg_index i ON i.indrelid = r.oid JOIN pg_class ic ON ic.oid = i.indexrelid
     WHERE NOT EXISTS (SELECT FROM pg_constraint c WHERE c.conindid = i.indexrelid
