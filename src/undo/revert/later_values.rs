@@ -141,10 +141,15 @@ impl LaterValues {
                     stay.causes = changed_since(target, write, &name).causes;
                 }
                 let is_original = original.get(&name) == write.live.get(&name);
+                // A key of a JSON object that only an older transaction changed must not make this
+                // one look reverted, or a repeated call would no longer keep it whole.
+                let is_of_this_transaction = has_former_number
+                    && target
+                        .has_former_number(&name, [&write.wanted, &write.expected, &write.live]);
                 stay.columns.push(name);
                 if is_original {
                     self.keep(target, write, &stay);
-                } else if has_former_number {
+                } else if is_of_this_transaction {
                     write.stays.push(stay);
                 }
             }
