@@ -30,3 +30,14 @@ UPDATE boards SET doc = doc || '{"x": 2}' WHERE id > 1;
 RESET community_core.audit_context;
 CALL later('7', $$UPDATE boards SET doc = doc || '{"y": 0}' WHERE id = 2$$);
 SELECT test.fails(revert('boards', '{partial}'), '55000', 'inexact');
+
+-- So does the newer transaction's number, if the older one had removed its key.
+SELECT set_config('community_core.audit_context', nextval('requests')::text, false);
+UPDATE boards SET doc = doc - 'y' WHERE id = 1;
+BEGIN;
+UPDATE boards SET doc = doc || '{"y": 2}' WHERE id = 1;
+UPDATE topics SET title = 'newer';
+COMMIT;
+RESET community_core.audit_context;
+CALL later('7', $$UPDATE boards SET doc = doc || '{"y": 0, "z": 1}' WHERE id = 1$$);
+SELECT test.fails(revert('boards', '{partial}'), '55000', 'inexact');

@@ -21,13 +21,14 @@ pub fn parse(text: &str) -> Option<Value> {
     serde_json::from_str(text).ok()
 }
 
-/// Checks whether a number of the document `after` differs from its `original`, which it has `now`.
-pub fn has_former_number(original: &Value, after: &Value, now: &Value) -> bool {
+/// Checks whether a number that was changed between the documents `before` and `after` differs from
+/// its `original`, which it has `now`.
+pub fn has_former_number(original: &Value, before: &Value, after: &Value, now: &Value) -> bool {
     let Some(members) = after.as_object() else {
-        return after.is_number() && after != original && now == original;
+        return after.is_number() && after != before && after != original && now == original;
     };
     let mut members = members.iter();
-    members.any(|(key, after)| has_former_number(&original[key], after, &now[key]))
+    members.any(|(key, after)| has_former_number(&original[key], &before[key], after, &now[key]))
 }
 
 /// A value after a later change, or `None` if its key was missing, and a label of that change.

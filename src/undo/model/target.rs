@@ -247,16 +247,17 @@ impl UndoTarget {
     }
 
     /// Checks whether a column, or a key of its JSON object, has the `original` number `now`, and had
-    /// another one `after` the undone change.
-    pub fn has_former_number(&self, name: &String, rows: [&PackedRow; 3]) -> bool {
-        let [Some(original), Some(after), Some(now)] = rows.map(|row| row.get(name)) else {
+    /// another one `after` the undone change. A key counts only if it was different `before` that.
+    pub fn has_former_number(&self, name: &String, rows: [&PackedRow; 4]) -> bool {
+        let [Some(original), Some(before), Some(after), Some(now)] = rows.map(|row| row.get(name))
+        else {
             return false;
         };
         if self.columns[name].is_json() {
-            let [original, after, now] = [original, after, now]
+            let [original, before, after, now] = [original, before, after, now]
                 .map(json_keys::parse)
                 .map(Option::unwrap_or_default);
-            return json_keys::has_former_number(&original, &after, &now);
+            return json_keys::has_former_number(&original, &before, &after, &now);
         }
         self.numbers.contains(name) && now == original
     }

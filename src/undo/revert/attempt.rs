@@ -203,7 +203,7 @@ impl<'a> UndoAttempt<'a> {
         self.activity.add_undone(&undo.transaction, undo.time);
         for write in order.into_iter().map(|index| &plan.writes[index]) {
             let mut row = UndoneRow::written(&plan, write);
-            let versions = [&write.wanted, &write.expected, &write.wanted];
+            let versions = [&write.wanted, &write.wanted, &write.expected, &write.wanted];
             let is_number = |name| plan.targets[write.table].has_former_number(name, versions);
             row.changes_number = row.columns.iter().any(is_number);
             self.decisions.rows.push(row);

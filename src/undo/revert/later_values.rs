@@ -135,17 +135,20 @@ impl LaterValues {
             for name in write.changed.clone() {
                 let mut stay = Stay::new(StayReason::AlreadyReverted);
                 // The cause makes `exactness/coincidences.rs` find out who has put a number back.
-                let has_former_number = write.live.get(&name) != Some("null")
-                    && target.has_former_number(&name, [original, &write.expected, &write.live]);
+                let has_former_number_since = |before| {
+                    let versions = [original, before, &write.expected, &write.live];
+                    target.has_former_number(&name, versions)
+                };
+                let has_former_number =
+                    write.live.get(&name) != Some("null") && has_former_number_since(original);
                 if has_former_number {
                     stay.causes = changed_since(target, write, &name).causes;
                 }
                 let is_original = original.get(&name) == write.live.get(&name);
                 // A key of a JSON object that only an older transaction changed must not make this
                 // one look reverted, or a repeated call would no longer keep it whole.
-                let is_of_this_transaction = has_former_number
-                    && target
-                        .has_former_number(&name, [&write.wanted, &write.expected, &write.live]);
+                let is_of_this_transaction =
+                    has_former_number && has_former_number_since(&write.wanted);
                 stay.columns.push(name);
                 if is_original {
                     self.keep(target, write, &stay);
